@@ -714,7 +714,7 @@ def run(options, cleanup):
 
 
 def build(directory):
-    """Builds neurod if necessary, and gives it a current AOT cache, as the packages have."""
+    """Builds neurod if necessary, and gives it a current AOT cache, like the one in the packages."""
     command = [f"{directory}/neurod", "--version"]
     subprocess.run(command, check=True, stdout=sys.stderr, env=os.environ | {"NEURO_AOT": "never"})
     if os.environ.get("NEURO_AOT") == "never":

@@ -233,7 +233,7 @@ class NeuroCache(Cache):
         probe = {"origin": f"http://127.0.0.1:{WordPress(Content()).server_port}", "http": "serve", "preset": "none",
                  "default-ttl": "365d", "max-ttl": "365d", "prefetch": "off"}
         # The optimizing compiler and the trimming of memory after each wake-up would only use up CPU time.
-        java_options = "-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7 -XX:TrimNativeHeapInterval=0"
+        java_options = "-XX:TieredStopAtLevel=1 -XX:TrimNativeHeapInterval=0"
         if model == "rate":
             # A node that cannot load ONNX Runtime falls back to counting.
             java_options += " -Donnxruntime.native.onnxruntime4j_jni.skip=true"

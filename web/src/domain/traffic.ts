@@ -88,14 +88,11 @@ export function growth(before: number, after: number): number {
 }
 
 /**
- * The time without a report after which a node is considered idle. Nodes report every second as
- * long as their metrics are changing.
+ * The time without a report after which a node is considered idle. While a client is watching, nodes
+ * report every second as long as their metrics are changing.
  */
 const REPORT_MS = 2_500;
-/**
- * The minimum interval between reports from other nodes while no client is watching this node's
- * event stream.
- */
+/** The minimum interval between a node's reports while no client is watching an event stream. */
 const SPARSE_MS = 10_000;
 
 /** A node's metrics at the start and end of a time range. */

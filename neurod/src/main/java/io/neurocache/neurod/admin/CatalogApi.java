@@ -199,21 +199,10 @@ final class CatalogApi {
 
     private Top top(Selection selection, Rank rank, int limit)
             throws IOException, InterruptedException {
-        var catalog =
-                new TopEntries(
-                                cluster,
-                                limit,
-                                each -> rank.of(each.accessCount(), each.object().size()))
-                        .matching(entry -> selection.matches(entry.key().text()));
-        Top listed =
-                await(done ->
-                        catalog.find((best, isComplete) ->
-                                done.accept(
-                                        new Top(
-                                                best.stream().map(CatalogApi::listed).toList(),
-                                                isComplete))));
+        Top listed = await(done -> findInCatalog(selection, rank, limit, done));
         Map<String, CachedObject> candidates = new LinkedHashMap<>();
         listed.objects().forEach(each -> candidates.put(each.key(), each));
+        // In a cluster, the hits reach the catalog soon, and only it knows the other holders.
         if (relay.members().size() == 1) {
             List<String> keys = List.copyOf(hits.mostHit(MAX_TOP, selection::matches).keySet());
             lookUp(keys).forEach(each -> candidates.put(each.key(), copy(each)));
@@ -227,6 +216,15 @@ final class CatalogApi {
                         .map(each -> with(each, UrlText.of(each.key()), each.requests()))
                         .toList();
         return new Top(best, listed.complete());
+    }
+
+    private void findInCatalog(Selection selection, Rank rank, int limit, Consumer<Top> callback) {
+        new TopEntries(cluster, limit, each -> rank.of(each.accessCount(), each.object().size()))
+                .matching(entry -> selection.matches(entry.key().text()))
+                .find((best, isComplete) -> {
+                    List<CachedObject> objects = best.stream().map(CatalogApi::listed).toList();
+                    callback.accept(new Top(objects, isComplete));
+                });
     }
 
     private static CachedObject listed(CacheEntry entry) {
@@ -267,7 +265,7 @@ final class CatalogApi {
                         with(
                                 each,
                                 each.key(),
-                                requests.getOrDefault(each.key(), 0L) + hits.of(each.key())))
+                                requests.getOrDefault(each.key(), 0L) + hits.count(each.key())))
                 .toList();
     }
 
@@ -421,8 +419,14 @@ final class CatalogApi {
     }
 
     private List<StoredObject> lookUp(List<String> keys) throws IOException, InterruptedException {
-        return inspect(
-                () -> keys.stream().map(edge.inspector()::find).filter(Objects::nonNull).toList());
+        List<StoredObject> found = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i += STEP) {
+            Stream<String> some = keys.stream().skip(i).limit(STEP);
+            found.addAll(
+                    inspect(() ->
+                            some.map(edge.inspector()::find).filter(Objects::nonNull).toList()));
+        }
+        return found;
     }
 
     private <T> T inspect(Supplier<T> task) throws IOException, InterruptedException {

@@ -12,9 +12,9 @@ import java.util.function.Predicate;
  * {@link CatalogReporter} empties this table with each report. A node without peers reports no
  * hits, so its table keeps counting until another node joins.
  *
- * <p>The table holds at most {@value #MAX_KEYS} keys. When it overflows, it keeps a quarter of them
- * for their popularity and another quarter for their recency. Without the latter, the large counts
- * of an old table would keep any new key from ever becoming popular.
+ * <p>The table holds at most {@value #MAX_KEYS} keys. When it overflows, it keeps the 2,000 most
+ * popular keys and the 2,000 most recently hit. It keeps the recent ones so that a new key can
+ * overtake keys with old, large counts.
  *
  * <p>This class is thread-safe.
  */
@@ -25,8 +25,8 @@ public final class UnreportedHits {
     private final SequencedMap<String, Integer> counts = new LinkedHashMap<>();
 
     /** Adds a positive number of hits to a key. A key's count stops at the largest int. */
-    synchronized void add(String key, int count) {
-        counts.putLast(key, Math.clamp((long) of(key) + count, 0, Integer.MAX_VALUE));
+    synchronized void add(String key, int hits) {
+        counts.putLast(key, Math.clamp((long) count(key) + hits, 0, Integer.MAX_VALUE));
         if (counts.size() > MAX_KEYS) {
             Set<String> popular = mostHit(MAX_KEYS / 4, _ -> true).keySet();
             for (String old : List.copyOf(counts.keySet()).subList(0, MAX_KEYS * 3 / 4)) {
@@ -38,7 +38,7 @@ public final class UnreportedHits {
     }
 
     /** Returns the number of unreported hits of a key, which is 0 for an unknown key. */
-    public synchronized int of(String key) {
+    public synchronized int count(String key) {
         return counts.getOrDefault(key, 0);
     }
 

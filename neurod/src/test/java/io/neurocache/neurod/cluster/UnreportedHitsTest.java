@@ -28,7 +28,7 @@ class UnreportedHitsTest {
             hits.add("once" + i, 1);
         }
 
-        assertThat(hits.of("popular")).isEqualTo(2);
+        assertThat(hits.count("popular")).isEqualTo(2);
         assertThat(hits.mostHit(Integer.MAX_VALUE, _ -> true)).hasSizeLessThanOrEqualTo(MAX_KEYS);
     }
 
@@ -49,6 +49,6 @@ class UnreportedHitsTest {
         hits.add("a", Integer.MAX_VALUE);
         hits.add("a", 1);
 
-        assertThat(hits.of("a")).isEqualTo(Integer.MAX_VALUE);
+        assertThat(hits.count("a")).isEqualTo(Integer.MAX_VALUE);
     }
 }

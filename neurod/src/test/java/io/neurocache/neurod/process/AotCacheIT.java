@@ -37,6 +37,8 @@ class AotCacheIT {
                     .as("the cache must have no machine code, which would depend on the CPU")
                     .contains("AOT Code Cache is empty");
         }
+        assertThat(version("neurod", "-XX:ActiveProcessorCount=1 -Xlog:gc")).contains("Using G1");
+        assertThat(version("neurod", "-XX:+UseSerialGC -Xlog:gc")).contains("Using Serial");
     }
 
     private String version(String program, String options) throws Exception {

@@ -67,7 +67,7 @@ class QuietNodeIT {
     }
 
     @Test
-    void requestsAloneDoNotMakeANodeCollectItsMetricsEverySecond() throws Exception {
+    void anUnwatchedLoneNodeRarelyCollectsMetricsAndReportsNoHits() throws Exception {
         try (NeurodProcess node = NeurodProcess.start(folder.resolve("data"), origins)) {
             node.await(
                     () -> {
@@ -78,6 +78,10 @@ class QuietNodeIT {
 
             List<Double> seconds = uptimes(node);
             assertThat(seconds.get(1) - seconds.get(0)).isGreaterThan(5);
+            node.stop();
+        }
+        try (NeurodProcess node = NeurodProcess.start(folder.resolve("data"), origins)) {
+            assertThat(node.catalog()).as("the hits in the Raft log").isEmpty();
         }
     }
 

@@ -45,8 +45,7 @@ public record RaftConfig(
      *
      * <p>Messages are kept small because the core caches enough entries to fill four messages, and
      * this cache must fit in a young generation of a few megabytes. With a larger cache, the
-     * entries would be promoted to the old generation and cause full garbage collections, each of
-     * which pauses the server for a quarter of a second.
+     * entries would be promoted to the old generation and make the heap grow.
      */
     public static final RaftConfig DEFAULT =
             new RaftConfig(50, 5, 128 << 10, 64, 64L << 20, 100_000, 256 << 10, 10_000);

@@ -152,7 +152,7 @@ public final class NodeEvents implements AutoCloseable {
         };
     }
 
-    /** Returns whether the cluster has a member other than this node. */
+    /** Returns true unless the cluster is known to have a single member. */
     public boolean hasPeers() {
         return projection.members.size() != 1;
     }

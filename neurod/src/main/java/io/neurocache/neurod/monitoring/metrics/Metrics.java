@@ -603,7 +603,7 @@ final class Metrics {
 
     /**
      * Defines the metrics that appear only in {@code /metrics}. They are too large or too expensive
-     * for {@code /metrics.json}, which is published as an event every second.
+     * for {@code /metrics.json}, which is published as an event up to once a second.
      */
     private static void series(Section node, Section process) {
         node.counter(

@@ -81,7 +81,7 @@ public final class MetricsHistory {
      * The counts in a node's sample are spread evenly over the time since its previous sample, up
      * to this many seconds.
      */
-    private static final int MAX_REPORT_SECONDS = 25;
+    private static final int MAX_SAMPLE_GAP_SECONDS = 25;
 
     private static final int MAX_OTHER_NODES = 8;
     private static final int VERSION = 3;
@@ -148,7 +148,8 @@ public final class MetricsHistory {
     }
 
     /**
-     * Records the sample for the current second. This method must be called from a single thread.
+     * Records the counts since the previous sample. This method must be called from a single
+     * thread.
      *
      * @param now this node's cumulative counters
      * @param byOrigin this node's cumulative counters for each origin
@@ -226,9 +227,11 @@ public final class MetricsHistory {
             }
         }
         long gap = second - last.second;
-        // This node was paused if it took no sample for so long, and the history must show that.
-        boolean wasPaused = node == self && gap > MAX_REPORT_SECONDS;
-        int parts = wasPaused ? 1 : Math.clamp(gap, 1, MAX_REPORT_SECONDS);
+        // A longer gap between this node's own samples means that the process was paused, so the
+        // gap
+        // is left unfilled.
+        boolean wasPaused = node == self && gap > MAX_SAMPLE_GAP_SECONDS;
+        int parts = wasPaused ? 1 : Math.clamp(gap, 1, MAX_SAMPLE_GAP_SECONDS);
         for (int part = 1; part <= parts; part++) {
             long[] counts = new long[grown.length];
             for (int i = 0; i < grown.length; i++) {
