@@ -86,6 +86,21 @@ class QuietNodeIT {
     }
 
     @Test
+    void theHistoryIncludesTheLastRequestsBeforeAStop() throws Exception {
+        try (NeurodProcess node = NeurodProcess.start(folder.resolve("data"), origins)) {
+            node.await(() -> !uptimes(node).isEmpty(), "the history has begun");
+            List.of("a", "a", "a").forEach(key -> request(node, key));
+            node.stop();
+        }
+        try (NeurodProcess node = NeurodProcess.start(folder.resolve("data"), origins)) {
+            JsonNode points = parse(text(node, "/metrics/history")).at("/nodes/0/points");
+            assertThat(points.valueStream().mapToLong(point -> point.get(1).asLong()).sum())
+                    .as("hits")
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
     void aDashboardGetsTheMetricsOfEveryNodeWithoutThatDelay() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 2, origins);
                 WireReader dashboard = new WireReader(cluster.node(0), "?types=stats")) {

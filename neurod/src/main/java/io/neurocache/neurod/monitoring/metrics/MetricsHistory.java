@@ -153,15 +153,19 @@ public final class MetricsHistory {
      *
      * @param now this node's cumulative counters
      * @param byOrigin this node's cumulative counters for each origin
+     */
+    void sample(long[] now, Map<String, long[]> byOrigin, long nowMillis) {
+        add(self, nowMillis / 1_000, now, byOrigin);
+    }
+
+    /**
+     * Records the reports that have arrived from peers. Call this method once a second, on the
+     * thread that calls {@link #sample}, because a report is dated by the time of the call.
+     *
      * @param statsOfOthers the most recent {@code /metrics.json} of each peer
      */
-    void sample(
-            long[] now,
-            Map<String, long[]> byOrigin,
-            Map<Integer, ObjectNode> statsOfOthers,
-            long nowMillis) {
+    void samplePeers(Map<Integer, ObjectNode> statsOfOthers, long nowMillis) {
         long second = nowMillis / 1_000;
-        add(self, second, now, byOrigin);
         statsOfOthers.forEach((other, stats) -> {
             // Skip a peer whose metrics are unchanged, because no new report has arrived from it.
             if (!stats.equals(lastStats.put(other, stats))) {

@@ -142,6 +142,7 @@ public final class NodeMetrics implements AutoCloseable {
             lastMinute.advance(now, last.sample.timers);
             addToHistory(last);
         }
+        history.samplePeers(parts.events.projection().statsOfOthers(), System.currentTimeMillis());
         return last.stats;
     }
 
@@ -159,7 +160,6 @@ public final class NodeMetrics implements AutoCloseable {
                 reading.columns,
                 reading.sample.byOrigin(
                         origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
-                parts.events.projection().statsOfOthers(),
                 System.currentTimeMillis());
     }
 
@@ -217,8 +217,10 @@ public final class NodeMetrics implements AutoCloseable {
         return value instanceof Double number && !Double.isFinite(number) ? null : value;
     }
 
+    /** Saves the histories, including the latest requests. Stop the event bus thread first. */
     @Override
     public void close() {
+        addToHistory(read(System.nanoTime()));
         history.save();
         sites().save();
     }

@@ -41,7 +41,7 @@ class MetricsHistoryTest {
     /** Counts this many hits and calls to the origin in each of these seconds. */
     private void run(MetricsHistory history, long from, int seconds, int each) {
         for (int i = 0; i < seconds; i++) {
-            history.sample(now, Map.of(ORIGIN, calls.clone()), Map.of(), (from + i) * 1_000);
+            history.sample(now, Map.of(ORIGIN, calls.clone()), (from + i) * 1_000);
             now[0] += each;
             calls[0] += each;
         }
@@ -189,9 +189,8 @@ class MetricsHistoryTest {
             String stats =
                     "{\"cache\":{\"bytes_from_cache\":%d},\"outcomes\":{\"hit\":%d,\"origin\":1},\"origins\":[{\"origin\":\"%s\",\"requests\":%d,\"errors\":%d}]}"
                             .formatted(4096 * i, 9 * i, ORIGIN, 70 + 3 * i, i);
-            history.sample(
-                    now,
-                    Map.of(ORIGIN, calls),
+            history.sample(now, Map.of(ORIGIN, calls), (START + i) * 1_000);
+            history.samplePeers(
                     Map.of(2, JsonRecords.read(ByteString.utf8(stats), ObjectNode.class)),
                     (START + i) * 1_000);
         }
@@ -213,7 +212,7 @@ class MetricsHistoryTest {
         for (int i = 0; i < 40; i++) {
             long[] total = new long[MetricsHistory.ORIGIN_COLUMNS.size()];
             total[0] = 100L + i;
-            history.sample(now, Map.of("http://o" + i / 2, total), Map.of(), START * 1_000);
+            history.sample(now, Map.of("http://o" + i / 2, total), START * 1_000);
         }
         Map<String, Object> read = read(history, period(START, START + 1, 1));
         List<Map<String, Object>> origins = origins(read);
