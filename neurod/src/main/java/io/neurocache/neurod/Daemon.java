@@ -12,6 +12,7 @@ import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
 import io.neurocache.neurod.admin.ObservationPrinter;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.common.config.CertificateLoader;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Settings;
@@ -116,6 +117,12 @@ public final class Daemon {
 
     /** The current settings, which are reread whenever the node's identity changes. */
     private volatile Settings settings;
+
+    /**
+     * The hit counts of the last node that this process started. A lone node restarts to open its
+     * ports when it invites another node, which then needs these counts to warm its cache.
+     */
+    private UnreportedHits previousHits = new UnreportedHits();
 
     private volatile @Nullable String failure;
     private volatile boolean hasStarted;
@@ -354,7 +361,10 @@ public final class Daemon {
                 new EdgeConfig(
                         settings.listen(), settings.isLoopbackOnly(), token, settings.limits());
         try {
-            return starter.start(settings, config, certificates, data, this::fail);
+            Node node = starter.start(settings, config, certificates, data, this::fail);
+            node.hits.addAll(previousHits);
+            previousHits = node.hits;
+            return node;
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }

@@ -81,6 +81,7 @@ final class Node implements AutoCloseable {
     final CookieReplicator cookies;
     final Joiner joiner;
     final ClusterTokens tokens;
+    final UnreportedHits hits;
 
     final OperatorHandler operators;
     final NodeEvents events;
@@ -101,7 +102,6 @@ final class Node implements AutoCloseable {
     private final PopularObjects popular;
     private final EdgeMembership membership;
     private final RingObserver requests;
-    private final UnreportedHits hits;
     private final OptionalAccessLog accessLog;
     private final Closers parts = new Closers();
 

@@ -109,6 +109,7 @@ final class CatalogApi {
     private final Map<Scope, BlockingRequests> lookups = new ConcurrentHashMap<>();
 
     private final Map<Scope, BlockingRequests> scans = new ConcurrentHashMap<>();
+    private final Map<Scope, BlockingRequests> tops = new ConcurrentHashMap<>();
     private final BlockingRequests pages = new BlockingRequests("object-page", 32);
 
     /**
@@ -188,7 +189,7 @@ final class CatalogApi {
         int limit = query.count("limit", DEFAULT_TOP, MAX_TOP);
         boolean isByBytes = query.text("by").equals("bytes");
         Rank rank = (requests, size) -> (double) requests * (isByBytes ? size : 1);
-        lookupsOf(exchange)
+        limiter(tops, exchange, 16)
                 .start(exchange, () -> Responses.json(exchange, top(selection, rank, limit)));
     }
 
@@ -343,20 +344,16 @@ final class CatalogApi {
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
-        (selection.isKey ? lookupsOf(exchange) : scansOf(exchange))
+        (selection.isKey ? limiter(lookups, exchange, 16) : limiter(scans, exchange, 4))
                 .start(
                         exchange,
                         () -> receiver.accept(search.run(nodes(selection, after), timeout)));
     }
 
-    private BlockingRequests lookupsOf(Exchange exchange) {
-        return lookups.computeIfAbsent(
-                scopes.apply(exchange), _ -> new BlockingRequests("object-search", 16));
-    }
-
-    private BlockingRequests scansOf(Exchange exchange) {
-        return scans.computeIfAbsent(
-                scopes.apply(exchange), _ -> new BlockingRequests("object-search", 4));
+    private BlockingRequests limiter(
+            Map<Scope, BlockingRequests> byScope, Exchange exchange, int max) {
+        return byScope.computeIfAbsent(
+                scopes.apply(exchange), _ -> new BlockingRequests("object-search", max));
     }
 
     private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, String after)

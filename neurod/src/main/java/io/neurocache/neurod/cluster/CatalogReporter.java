@@ -400,12 +400,25 @@ public final class CatalogReporter {
         reviewedKey = page.size() < MAX_LISTED ? ByteString.EMPTY : page.getLast().key();
         if (page.size() < MAX_LISTED) {
             kept.clear();
+            dropHitsOfMissingObjects();
             hasLostDisk = false;
             reviewsSinceNewOrphans =
                     orphans == 0 || orphans > previousOrphans ? 0 : reviewsSinceNewOrphans + 1;
             previousOrphans = orphans;
             orphans = 0;
             reviewTick = tick + TICKS_PER_MINUTE;
+        }
+    }
+
+    /**
+     * Keeps purged and evicted objects from displacing the others among a lone node's most popular
+     * keys. In a cluster, each report empties the table anyway.
+     */
+    private void dropHitsOfMissingObjects() {
+        if (!peers.exist.getAsBoolean()) {
+            hits.mostHit(MAX_LISTED, _ -> true).keySet().stream()
+                    .filter(key -> find(key) == null)
+                    .forEach(hits::remove);
         }
     }
 

@@ -37,6 +37,15 @@ public final class UnreportedHits {
         }
     }
 
+    /** Adds all counts of another table to this one. */
+    public void addAll(UnreportedHits other) {
+        other.mostHit(MAX_KEYS, _ -> true).forEach(this::add);
+    }
+
+    synchronized void remove(String key) {
+        counts.remove(key);
+    }
+
     /** Returns the number of unreported hits of a key, which is 0 for an unknown key. */
     public synchronized int count(String key) {
         return counts.getOrDefault(key, 0);

@@ -208,6 +208,22 @@ class CatalogReporterTest {
     }
 
     @Test
+    void aLoneNodeDropsTheHitsOfObjectsThatItNoLongerHas() throws IOException {
+        hasPeers = false;
+        for (int i = 0; i < CatalogReporter.MAX_LISTED; i++) {
+            reporter.addHits("gone" + i, 5);
+        }
+        fill("a");
+        reporter.addHits("a", 1);
+        edge.pass(REVIEW);
+
+        hasPeers = true;
+        reporter.wake();
+        edge.pass(CatalogReporter.TICK);
+        assertThat(hits("a")).isEqualTo(1);
+    }
+
+    @Test
     void aLoneNodeStillReportsItsUploads() throws IOException {
         hasPeers = false;
         edge.pass(SECOND);

@@ -136,7 +136,12 @@ class JoinSlowIT {
         String response =
                 "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 2\r\n\r\nok";
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(response))) {
-            NeurodProcess a = host("a", "--prefetch-budget=25%");
+            // With ports but no hosts, the node restarts to leave loopback when it invites.
+            NeurodProcess a =
+                    launch(
+                            "a",
+                            "--raft-listen=" + FreePorts.next(),
+                            "--edge-listen=" + FreePorts.next());
             NeurodProcess b = host("b", "--prefetch-budget=25%");
             nodes.forEach(NeurodProcess::awaitReady);
             neuroctl(
@@ -150,7 +155,14 @@ class JoinSlowIT {
             }
             int fetches = origin.requests().size();
 
-            neuroctl(b, 0, "join", invite(a, "1h"));
+            a.await(
+                    () ->
+                            text(assertDoesNotThrow(() -> send(a, "GET", "/admin/top", "")))
+                                    .contains("popular"),
+                    "the hits are counted");
+
+            String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.1").strip();
+            neuroctl(b, 0, "join", line.substring(line.lastIndexOf(' ') + 1));
 
             b.await(
                     () ->
