@@ -19,7 +19,7 @@
       <sort>
         <fileset dir="${root}/${home}/lib" includes="*.jar" />
       </sort>
-      <fileset dir="${root}/${home}/lib/onnxruntime" />
+      <fileset dir="${root}/${home}/lib/onnxruntime" includes="*.jar" />
       <map from="${root}" to="" />
     </pathconvert>
     <echo file="${root}/${home}/bin/neurod.options" append="true">
