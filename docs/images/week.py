@@ -7,10 +7,10 @@ HERE = Path(__file__).resolve().parent
 # The rows of the table that the chart shows, each with a name and a note.
 ROWS = {
     "NeuroCache by default": ("NeuroCache", "default settings"),
-    "nginx, the same with refreshes after one hour": ("nginx", "tuned for fewest waits"),
-    "Varnish, the same with refreshes after one hour": ("Varnish", "tuned for fewest waits"),
-    "nginx, ten hours and purges": ("nginx", "tuned for fewest renders"),
-    "nginx, ten minutes": ("nginx", "lifetime of ten minutes"),
+    "nginx, the same with refreshes after one hour": ("nginx", "ten hours, with refreshes"),
+    "Varnish, the same with refreshes after one hour": ("Varnish", "ten hours, with refreshes"),
+    "nginx, ten hours and purges": ("nginx", "ten hours"),
+    "nginx, ten minutes": ("nginx", "ten minutes"),
 }
 PANELS = {"views that wait": "Page views that wait", "renders": "Pages that the application renders"}
 WIDTH, LEFT, TOP, PANEL_WIDTH, BAR_WIDTH, LINE_HEIGHT = 820, 280, 66, 270, 195, 28
@@ -41,7 +41,7 @@ def draw(table):
     height = TOP + len(ROWS) * LINE_HEIGHT
     parts = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" width="{WIDTH}" height="{height}">',
              f"<style>{STYLE}</style>", '<rect width="100%" height="100%" rx="8" style="fill:var(--page)"/>',
-             text(12, 26, "One week of a real WordPress blog", "title"), text(12, 44, "Shorter bars are better", "note")]
+             text(12, 26, "A week of a WordPress blog, replayed", "title"), text(12, 44, "Shorter bars are better", "note")]
     lines = [(row, TOP + 12 + number * LINE_HEIGHT, "other" if number else "ours") for number, row in enumerate(ROWS)]
     for row, y, style in lines:
         name, note = ROWS[row]
