@@ -93,10 +93,7 @@ class QuietNodeIT {
             node.stop();
         }
         try (NeurodProcess node = NeurodProcess.start(folder.resolve("data"), origins)) {
-            JsonNode points = parse(text(node, "/metrics/history")).at("/nodes/0/points");
-            assertThat(points.valueStream().mapToLong(point -> point.get(1).asLong()).sum())
-                    .as("hits")
-                    .isEqualTo(2);
+            assertThat(hitsInHistory(node, 0)).isEqualTo(2);
         }
     }
 
@@ -116,7 +113,18 @@ class QuietNodeIT {
                 }
                 return times.values().stream().allMatch(QuietNodeIT::hasFiveInTenSeconds);
             });
+
+            cluster.await(
+                    () -> hitsInHistory(cluster.node(0), 1) > 0,
+                    () -> "the peer's hits are in the history");
         }
+    }
+
+    /** Adds up the hits of the node at the given position in a node's history. */
+    private static long hitsInHistory(NeurodProcess node, int position) {
+        JsonNode points =
+                parse(text(node, "/metrics/history")).at("/nodes/" + position + "/points");
+        return points.valueStream().mapToLong(point -> point.get(1).asLong()).sum();
     }
 
     private static boolean hasFiveInTenSeconds(List<Long> millis) {
