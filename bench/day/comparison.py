@@ -5,6 +5,7 @@ import multiprocessing
 import os
 import tempfile
 import time
+import traceback
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from threading import BrokenBarrierError
@@ -43,6 +44,9 @@ def check(logs_by_site, minutes, cache_mib, chart_file):
                 problems += [f"{name}: {problem}" for problem in found]
         except Failure as failure:
             problems.append(f"{name} could not finish the day: {failure}")
+        except Exception:
+            # A broken connection during an event must not cost the results of the remaining sites.
+            problems.append(f"{name} could not finish the day:\n{traceback.format_exc()}")
     if tables:
         kind = "A stress test" if cache_mib == SMALL_CACHE_MIB else "An ordinary day"
         chart_file.write_text(chart.draw(tables, f"{kind} with a cache of {cache_mib:,} MiB", time.strftime("%F")))

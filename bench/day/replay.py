@@ -54,8 +54,9 @@ class Replay:
 
         # The warm-up keeps the machine busy, so it must not overlap with another cache's measurement.
         await_others(len(events))
-        self._warm_up()
+        # Signing in to Next.js makes a node expire all pages, so it has to come before the warm-up.
         self._sign_in()
+        self._warm_up()
         self.score.usage = Usage()
         await_others(len(events) + 1)
         self._play((1 - WARM_SHARE) * seconds, seconds)
