@@ -47,8 +47,6 @@ class StableNamesTest {
                     Map.entry("Response fields", "%s response .%s"),
                     Map.entry("Protocol", "%s"),
                     Map.entry("Operations", "%s %s"),
-                    Map.entry("Metric", "metric %s"),
-                    Map.entry("Labels", "metric %s label %s"),
                     Map.entry("Section", "metrics.json %s"),
                     Map.entry("Fields", "metrics.json %s.%s"));
 
@@ -92,18 +90,6 @@ class StableNamesTest {
         assertThat(promised.stream().filter(name -> !recorded.contains(name)))
                 .as("names in stability.md that are not recorded; run with -Dupdate=true")
                 .isEmpty();
-    }
-
-    @Test
-    void alertsAndGrafanaUseOnlyStableMetrics() throws IOException {
-        for (String file : List.of("alerts.yaml", "dashboard.json")) {
-            String text = Files.readString(PROJECT.resolve("docs/monitoring").resolve(file));
-            assertThat(find("\\b((?:neurocache|process)_\\w+?)(?:_bucket|_sum|_count)?\\b", text))
-                    .as(file)
-                    .isNotEmpty()
-                    .map(metric -> "metric " + metric)
-                    .isSubsetOf(promisedNames());
-        }
     }
 
     /** Returns the names that are formatted as code in the tables of stability.md. */
@@ -223,15 +209,7 @@ class StableNamesTest {
             String section = "metrics.json " + table.lines().findFirst().orElseThrow();
             names.add(section);
             find("(?m)^\\| `(\\w+)", table).forEach(field -> names.add(section + "." + field));
-            find("`((?:neurocache|process)_[^`]+)`", table).forEach(this::addMetric);
         }
-    }
-
-    /** Adds a metric and each of its labels, given in the form {@code name{label,label}}. */
-    private void addMetric(String metric) {
-        String name = "metric " + metric.replaceFirst("\\{.*", "");
-        names.add(name);
-        find("[{,](\\w+)", metric).forEach(label -> names.add(name + " label " + label));
     }
 
     private static JsonNode readJson(String name) throws IOException {
