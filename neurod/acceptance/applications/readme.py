@@ -43,6 +43,12 @@ def check_readme(logs, record):
         threading.Thread(target=origin.serve_forever, daemon=True).start()
         with Node(logs / "local.log") as node:
             record("local site", lambda: starts(node, quote(r"`(neurod localhost:3000)`"), SITE))
+        with Node(logs / "generic.log") as node:
+            record("any application", lambda: caches_home_page(node, quote(r"`(neurod [^`]* --preset generic)`")))
+        with Node(logs / "folder.log") as node:
+            Path(node.home, "public").mkdir()
+            Path(node.home, "public/index.html").write_text(PAGE)
+            record("a folder", lambda: serves_folder(node, quote(r"\| `(neurod \./public)` \|")))
         with Node(logs / "public.log") as node:
             record("public site", lambda: starts(node, quote(r"^    (neurod .*--acme.*)"), PUBLIC_SITE))
             record("redirect to HTTPS", redirects)
@@ -78,6 +84,18 @@ def starts(node, command, site):
             opens_dashboard(url, code)
         else:
             Browser(url).get(url).expect(PAGE)
+
+
+def caches_home_page(node, command):
+    node.start(command)
+    # A page with a guessed lifetime is stored on its second request.
+    responses = [Browser(SITE).get("/").expect(PAGE) for _ in range(3)]
+    expect(responses[-1].is_hit, f"the third request was not a hit: {responses[-1]}")
+
+
+def serves_folder(node, command):
+    node.start(command)
+    Browser(SITE).get("/").expect(PAGE)
 
 
 def opens_dashboard(url, code):
