@@ -76,8 +76,9 @@ public record SlabConfig(
     }
 
     /**
-     * Returns the number of bytes of anonymous memory that the indexes of all files need. Entries
-     * are spread evenly, so all of this memory is in use long before the slab is full.
+     * Returns the number of bytes of anonymous memory that the indexes of all files can need. They
+     * use an eighth of it until they hold one object for every 5 KiB of the slab, and soon use all
+     * of it after that.
      */
     public long indexBytes() {
         return disks.stream()

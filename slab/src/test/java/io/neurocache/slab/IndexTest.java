@@ -76,6 +76,44 @@ class IndexTest {
         }
     }
 
+    /** The kernel allocates a page of the index only when something is written to it. */
+    @Test
+    void objectsOfOrdinarySizeUseAnEighthOfTheIndex() {
+        Geometry geometry = store.geometry;
+        for (int i = 0; i < geometry.sizeBytes / (6 << 10); i++) {
+            assertTrue(put(i));
+        }
+        long end = geometry.descriptorStates;
+        for (long at = geometry.index + (end - geometry.index) / 64 * 8;
+                at < end;
+                at += Long.BYTES) {
+            assertEquals(0, store.tables.getLong(at), "offset " + at);
+        }
+    }
+
+    /** A key of the large table must not get a second entry when the small one has room again. */
+    @Test
+    void keysOfBothTablesCanBeReplacedAndRemoved() {
+        int keys = (int) store.index.capacity / 4;
+        for (int i = 0; i < keys; i++) {
+            assertTrue(put(i));
+        }
+        for (int i = 0; i < keys; i += 2) {
+            assertTrue(slab.remove(key(i)));
+        }
+        for (int i = 1; i < keys; i += 2) {
+            assertTrue(put(i));
+        }
+        assertEquals(keys / 2, slab.stats().objects());
+        Audit.check(slab);
+        for (int i = 1; i < keys; i += 2) {
+            assertTrue(slab.remove(key(i)));
+            assertEquals(Slab.NONE, slab.acquire(key(i)));
+        }
+        assertEquals(0, slab.stats().objects());
+        assertEquals(0, passedOver());
+    }
+
     /** The index of an 8 MiB slab has 16,384 entries, of which 80% are used. */
     @Test
     void fullIndexEvictsOrRejects() {
