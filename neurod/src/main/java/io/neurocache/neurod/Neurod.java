@@ -116,7 +116,10 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
                 PemFiles.load(certificate, key, Clock.systemUTC());
             }
         } catch (IOException e) {
-            return fail(USAGE, e.getMessage(), "see --tls-cert and --tls-key in neurod --help");
+            return fail(
+                    USAGE,
+                    StartException.reason(e),
+                    "see --tls-cert and --tls-key in neurod --help");
         }
         out.println("configuration is valid: " + settings.describe());
         settings.origins().describe().forEach(out::println);

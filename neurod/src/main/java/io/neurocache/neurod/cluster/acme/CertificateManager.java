@@ -44,6 +44,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeNetworkException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -457,7 +458,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             return failure.toString();
         }
         Throwable cause = failure.getCause();
-        return failure.getMessage() + (cause == null ? "" : " (" + cause + ")");
+        String problem =
+                failure instanceof AcmeNetworkException
+                        ? "the certificate authority is unreachable"
+                        : failure.getMessage();
+        return problem + (cause == null ? "" : " (" + cause + ")");
     }
 
     private ServerCertificate current(String host) throws IOException {

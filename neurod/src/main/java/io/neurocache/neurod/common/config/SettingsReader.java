@@ -268,7 +268,7 @@ final class SettingsReader {
         try {
             return Identity.read(dataDirectory).orElse(Identity.first(id));
         } catch (IOException e) {
-            reject(Flag.DATA_DIR, String.valueOf(e.getMessage()));
+            reject(Flag.DATA_DIR, StartException.reason(e));
             return Identity.first(id);
         }
     }
@@ -308,7 +308,7 @@ final class SettingsReader {
         try {
             files.read();
         } catch (IOException e) {
-            errors.add("Raft port security", String.valueOf(e.getMessage()));
+            errors.add("Raft port security", StartException.reason(e));
         }
         return files;
     }

@@ -47,14 +47,15 @@ public record SharedFiles(List<Path> directories, List<Directory> arguments) {
                 directories.stream().anyMatch(path::startsWith),
                 "must be in "
                         + this
-                        + ", because all nodes use this configuration; move the file there, or"
-                        + " restart neurod with its directory in --file-dirs");
+                        + ", because all nodes use this configuration; move the file there, or add"
+                        + " its directory to --file-dirs (NEURO_FILE_DIRS) and restart the node");
         Path target = real(path);
         Check.argument(
                 directories.stream().map(SharedFiles::real).anyMatch(target::startsWith),
                 "is a link to a file outside "
                         + this
-                        + "; copy the file, or restart neurod with that directory in --file-dirs");
+                        + "; copy the file, or add that directory to --file-dirs (NEURO_FILE_DIRS)"
+                        + " and restart the node");
         return path;
     }
 

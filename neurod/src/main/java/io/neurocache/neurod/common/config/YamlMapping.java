@@ -317,7 +317,7 @@ final class YamlMapping implements Mapping {
         try {
             return named == null ? null : reader.read(named);
         } catch (IOException e) {
-            addAtValue(key, String.valueOf(e.getMessage()));
+            addAtValue(key, StartException.reason(e));
             return null;
         }
     }

@@ -42,8 +42,8 @@ public enum Fallback {
     NO_CERTIFICATE(
             Kind.CERTIFICATE_ORDER_FAILED,
             "could not get a certificate",
-            "Check that the host's DNS records point to this cluster and that ports 80 and 443 are"
-                    + " open."),
+            "Check that the host's DNS records point to this cluster, that ports 80 and 443 are"
+                    + " open, and that the node can connect to the certificate authority."),
     NO_SNAPSHOT(
             Kind.SAVE_FAILED, "cannot write a Raft snapshot, so its log keeps growing", Hints.FILE),
     NO_ARCHIVE(Kind.SAVE_FAILED, "is keeping its event archive in memory only", Hints.FILE),

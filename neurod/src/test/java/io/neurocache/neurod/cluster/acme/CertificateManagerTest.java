@@ -260,6 +260,8 @@ final class CertificateManagerTest {
             assertTrue(plan.next().isAfter(Instant.now().plusSeconds(30)), plan::toString);
             assertEquals("the old one", Files.readString(file));
             assertEquals(0, manager.issued());
+            await(() -> !manager.problem().isEmpty());
+            assertThat(manager.problem()).contains("the certificate authority is unreachable");
         }
     }
 

@@ -1,9 +1,12 @@
 package io.neurocache.neurod.common.config;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.nodes.Node;
 
 /** Tests which files the cluster-wide configuration may refer to. */
 final class SharedFilesTest {
@@ -87,6 +91,22 @@ final class SharedFilesTest {
 
         assertEquals(
                 "", errors(ERROR_PAGE, Files.createSymbolicLink(known.resolve("a.html"), page)));
+    }
+
+    /** The JDK's message is only the file's name. Tests may run as root, who can read any file. */
+    @Test
+    void saysWhyAFileCannotBeRead() {
+        ConfigErrors errors = new ConfigErrors();
+        Node yaml = new YamlFile(root, "a key", errors).parse("key: " + secret);
+        YamlMapping site = requireNonNull(YamlMapping.of(root, errors, yaml, "a site", List.of()));
+
+        site.file(
+                "key",
+                file -> {
+                    throw new AccessDeniedException(file.toString());
+                });
+
+        assertThatThrownBy(errors::throwIfAny).hasMessageContaining("permission denied (" + secret);
     }
 
     @Test
