@@ -602,6 +602,21 @@ class FindingsTest {
     }
 
     @Test
+    void aDirectoryGetsNoAdviceAboutLifetimes() throws Exception {
+        Path files = Files.createDirectory(folder.resolve("public"));
+        Files.writeString(files.resolve("index.html"), "home");
+        start();
+        text = text.replace(origin.address().toString(), files.toString());
+        rig.edge().activate(parse());
+        for (int i = 0; i < 30; i++) {
+            assertThat(get(VISITOR, "/", BROWSER, HTML)).endsWith("home");
+            rig.pass(Duration.ofSeconds(2));
+        }
+        assertThat(pages().obstacle()).isNull();
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
     void errorsAreAnObstacle() throws Exception {
         start();
         text = text.replace(origin.address().toString(), "127.0.0.1:1");

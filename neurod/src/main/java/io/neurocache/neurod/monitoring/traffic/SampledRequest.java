@@ -91,6 +91,8 @@ public record SampledRequest(
         MissReason reason = record.missReason();
         Route route = record.route();
         boolean hasWaited = kind == Kind.ORIGIN || (kind == Kind.ERROR && reason != null);
+        // A file in a directory is read without a wait, and no setting could make that rarer.
+        boolean isFromDisk = kind != Kind.ERROR && route != null && route.isDirectory();
         return new SampledRequest(
                 site,
                 route == null ? 0 : route.revision(),
@@ -101,7 +103,7 @@ public record SampledRequest(
                 shown(Objects.requireNonNullElse(request.fields().first("User-Agent"), "")),
                 PageView.of(record),
                 kind != Kind.CACHE && route != null && isPrivate(request, route),
-                record.obstacle(),
+                isFromDisk ? Obstacle.NONE : record.obstacle(),
                 record.status(),
                 record.source(),
                 kind == Kind.ORIGIN && reason != null ? Tokens.lower(reason.name()).intern() : "",
