@@ -17,6 +17,7 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteEditor;
 import io.neurocache.neurod.common.http.BlockingRequests;
@@ -293,7 +294,8 @@ record ConfigApi(
     }
 
     /**
-     * Warns of new origins that this node cannot connect to, and of a file that replaces all sites.
+     * Warns of new origins that this node cannot connect to, of new rules that are probably
+     * mistakes, and of a file that replaces all sites.
      */
     private List<String> warnings(String current, String text) throws InterruptedException {
         Routes before = routesIn(current);
@@ -301,6 +303,10 @@ record ConfigApi(
         List<OriginAddress> added = new ArrayList<>(originsIn(after));
         added.removeAll(originsIn(before));
         List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
+        Set<String> known = Origins.ruleWarnings(before);
+        Origins.ruleWarnings(after).stream()
+                .filter(each -> !known.contains(each))
+                .forEach(warnings::add);
         Set<String> hosts = before.sites().hosts();
         if (!hosts.isEmpty()
                 && !after.sites().hosts().isEmpty()

@@ -293,9 +293,11 @@ class DocumentationIT {
                     Files.writeString(
                             folder.resolve("recipe.yaml"),
                             "listen: []\n"
-                                + "sites: { a.example: 'localhost:1', b.example: 'localhost:1' }");
+                                + "sites: { a.example: 'localhost:1', b.example: { origin:"
+                                + " 'localhost:1', routes: [{ path: '/user/:id', cache: off }] }"
+                                + " }");
             assertThat(trial.neuroctl(data, 0, "config", "apply", "--dry-run", recipe.toString()))
-                    .contains("serves none of the current sites");
+                    .contains("serves none of the current sites", "the colon is matched literally");
             trial.neuroctl(data, 0, "site", "add", "other.example", "localhost:1");
             assertThat(trial.neuroctl(data, 1, "site", "set", "ttl=1h")).contains("name the site");
         }

@@ -3,6 +3,7 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
@@ -13,6 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,14 +182,25 @@ public record Origins(
      * starts with the file name and line number.
      */
     public List<String> warnings() {
-        return routes.all().stream()
-                .map(Routes.Listed::rule)
-                .filter(rule -> rule.source().preset().isEmpty())
+        return ownRules(routes)
                 .flatMap(rule ->
                         RuleWarnings.of(rule).stream()
                                 .map(text -> file + ":" + rule.source().line() + ": " + text))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the same warnings as {@link #warnings} in alphabetical order, without positions. */
+    public static Set<String> ruleWarnings(Routes routes) {
+        return ownRules(routes)
+                .flatMap(rule -> RuleWarnings.of(rule).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Stream<Rule> ownRules(Routes routes) {
+        return routes.all().stream()
+                .map(Routes.Listed::rule)
+                .filter(rule -> rule.source().preset().isEmpty());
     }
 
     private String certificate(String host) {
