@@ -51,6 +51,8 @@ WAKE_UP_MILLIS = 10
 # After this long without a request, the prediction thread has had its turn.
 QUIET_SECONDS = 1.5 * WAKE_UP_MILLIS / 1000
 MAX_WAIT_SECONDS = 60
+# A cache warmer fetches this many pages again, shortly before they would be ten hours old.
+WARMED_PAGES, WARMER_SECONDS = 150, 10 * HOUR - 6 * MINUTE
 FILLER = "<p>This paragraph gives the page a realistic length.</p>" * 200
 CAMPAIGN_QUERY = r"\?((utm_\w+|gclid|fbclid)=[^&]*&?)+$"
 
@@ -152,6 +154,7 @@ class Cache:
         self.counts, self.errors = Counter(), Counter()
         # The origin's counts at the start of the measurement.
         self.earlier = Counter()
+        self.has_warmer = False
 
     def send(self, method, target, headers, address="127.0.0.1", body=None):
         """Sends a request, and returns the connection without waiting for the response."""
@@ -177,8 +180,9 @@ class Cache:
 
 
 class Nginx(Cache):
-    def start(self, cleanup, clock, lifetime, purges, grace=0):
+    def start(self, cleanup, clock, lifetime, purges, grace=0, has_warmer=False):
         self.allow_stale(lifetime, grace)
+        self.has_warmer = has_warmer
         refresh = "proxy_cache_background_update on" if grace else "proxy_cache_use_stale updating"
         server = sites.Server(cleanup, Path(cleanup.enter_context(tempfile.TemporaryDirectory())), self.port,
                               sites.ALL_CORES, clock.env)
@@ -191,7 +195,7 @@ class Nginx(Cache):
                 location / {{
                     proxy_pass http://127.0.0.1:{self.origin.server_port}; proxy_set_header Host $host;
                     proxy_cache all; proxy_cache_key $page; proxy_cache_valid 200 {lifetime}s;
-                    proxy_cache_lock on; {refresh};
+                    proxy_cache_lock on; proxy_cache_bypass $http_x_refresh; {refresh};
                 }}
             }}""")
 
@@ -202,14 +206,15 @@ class Nginx(Cache):
 
 
 class Varnish(Cache):
-    def start(self, cleanup, clock, lifetime, purges, grace=0):
+    def start(self, cleanup, clock, lifetime, purges, grace=0, has_warmer=False):
         self.allow_stale(lifetime, grace)
-        self.purges = purges
+        self.purges, self.has_warmer = purges, has_warmer
         home = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         (home / "site.vcl").write_text(f"""vcl 4.1;
             backend default {{ .host = "127.0.0.1:{self.origin.server_port}"; }}
             sub vcl_recv {{
                 if (req.method == "BAN") {{ ban("obj.status != 0"); return (synth(200)); }}
+                if (req.http.X-Refresh) {{ set req.hash_always_miss = true; }}
                 set req.url = regsub(req.url, "{CAMPAIGN_QUERY}", "");
             }}""")
         # Varnish's allocator, jemalloc, deadlocks with libfaketime, so the one in the C library has to come first.
@@ -282,16 +287,22 @@ class Replay:
         self.caches, self.content, self.clock = caches, content, clock
         self.nodes = [cache for cache in caches if isinstance(cache, NeuroCache)]
         self.addresses = {}
+        # The requests for each page by clients that do not call themselves robots.
+        self.popularity = Counter()
         self.last_active = 0
 
     def run(self, requests):
         """Replays the requests, and leaves the counts of the last three quarters in the caches."""
         first, length = requests[0].time, requests[-1].time - requests[0].time
         lead, is_measuring, days = self.clock.seconds() - first, False, 0
+        next_warming = self.clock.seconds() + WARMER_SECONDS
         for request in requests:
             tolerance = 1 if request.is_person and request.kind == PAGE else MAX_EARLY_SECONDS[request.kind]
             while (gap := request.time + lead - self.clock.seconds()) > tolerance:
                 self.step(min(gap, MAX_STEP_SECONDS))
+                if self.clock.seconds() >= next_warming:
+                    next_warming += WARMER_SECONDS
+                    self.run_warmers()
             if not is_measuring and request.time >= first + length / 4:
                 is_measuring = True
                 for cache in self.caches:
@@ -325,7 +336,15 @@ class Replay:
         wait_until(lambda: is_quiet() and all(node.is_idle() for node in self.nodes) and is_quiet(),
                    "the caches are still busy")
 
+    def run_warmers(self):
+        """Does what a cron job would do that takes the most requested pages from the access log so far."""
+        for cache in self.caches:
+            for page, _ in self.popularity.most_common(WARMED_PAGES if cache.has_warmer else 0):
+                cache.receive(cache.send("GET", page, {"X-Refresh": "1"}))
+
     def view(self, request):
+        if not access_log.ROBOT.search(request.user_agent):
+            self.popularity[re.sub(CAMPAIGN_QUERY, "", request.target)] += 1
         renders = [cache.origin.counts["renders"] for cache in self.caches]
         responses = self.get(self.caches, request, "document")
         if request.is_person:
@@ -380,6 +399,9 @@ def rows(options):
     short, long = {"lifetime": 10 * MINUTE, "purges": False}, {"lifetime": 10 * HOUR, "purges": True}
     # These are the times of the node's WordPress preset.
     refreshed = {"lifetime": HOUR, "grace": 9 * HOUR, "purges": True}
+    # WordPress's forms may stop working on a page that is more than twelve hours old.
+    day = refreshed | {"grace": 23 * HOUR}
+    warmed = long | {"has_warmer": True}
     node = {"neurod": options.bin / "neurod"}
     return {
         "nginx, ten minutes": (Nginx, short),
@@ -388,6 +410,10 @@ def rows(options):
         "Varnish, ten hours and purges": (Varnish, long),
         "nginx, the same with refreshes after one hour": (Nginx, refreshed),
         "Varnish, the same with refreshes after one hour": (Varnish, refreshed),
+        "nginx, a day with refreshes after one hour": (Nginx, day),
+        "Varnish, a day with refreshes after one hour": (Varnish, day),
+        "nginx, ten hours, purges and a cache warmer": (Nginx, warmed),
+        "Varnish, ten hours, purges and a cache warmer": (Varnish, warmed),
         "NeuroCache without prefetching": (NeuroCache, node | {"options": ["--prefetch-budget", "0"]}),
         "NeuroCache with counting in place of GPT-2": (NeuroCache, node | {"model": "rate"}),
         "NeuroCache by default": (NeuroCache, node),

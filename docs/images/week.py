@@ -7,9 +7,10 @@ HERE = Path(__file__).resolve().parent
 # The rows of the table that the chart shows, each with a name and a note.
 ROWS = {
     "NeuroCache by default": ("NeuroCache", "default settings"),
-    "nginx, the same with refreshes after one hour": ("nginx", "ten hours, with refreshes"),
-    "Varnish, the same with refreshes after one hour": ("Varnish", "ten hours, with refreshes"),
-    "nginx, ten hours and purges": ("nginx", "ten hours"),
+    "nginx, ten hours, purges and a cache warmer": ("nginx", "ten hours, tuned warmer"),
+    "Varnish, ten hours, purges and a cache warmer": ("Varnish", "ten hours, tuned warmer"),
+    "nginx, the same with refreshes after one hour": ("nginx", "ten hours, no warmer"),
+    "Varnish, the same with refreshes after one hour": ("Varnish", "ten hours, no warmer"),
     "nginx, ten minutes": ("nginx", "ten minutes"),
 }
 PANELS = {"views that wait": "Page views that wait", "renders": "Pages that the application renders"}
