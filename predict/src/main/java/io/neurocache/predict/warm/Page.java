@@ -191,13 +191,13 @@ final class Page {
                 isStale(response)
                         ? !isCrawler && startsRefresh(response, now)
                         : wasRendered(response, now);
+        if (response.lifetimeSeconds() > 0) {
+            stored(response, now);
+        }
         if (isRenewed) {
             renderedAt = isFromOrigin(response.source()) ? now : now + REFRESH_SECONDS;
             unbooked++;
-            origin.count(0, 1);
-        }
-        if (response.lifetimeSeconds() > 0) {
-            stored(response, now);
+            count(0, 1);
         }
         book(now);
         return compare(response.source(), isRenewed, now);
@@ -232,6 +232,9 @@ final class Page {
             // Only one variant is kept warm.
             return;
         }
+        if (lifetime == 0) {
+            origin.count(plainRenders, unbooked);
+        }
         variant = response.variant();
         lifetime = response.lifetimeSeconds();
         expires = now + response.freshSeconds();
@@ -241,13 +244,23 @@ final class Page {
         }
     }
 
+    /**
+     * Adds renders to the statistics. The first request waits until a copy is {@link #stored},
+     * because only that shows whether the page can be kept warm.
+     */
+    private void count(int plain, int real) {
+        if (lifetime > 0) {
+            origin.count(plain, real);
+        }
+    }
+
     private void book(double now) {
         int plain = 0;
         if (now >= plainExpires) {
             // The first request is booked together with the second.
             plain = ++plainRenders == 2 ? 2 : 1;
             plainExpires = now + PageWarmer.PLAIN_SECONDS;
-            origin.count(1, 0);
+            count(1, 0);
         }
         if (isEstablished()) {
             origin.book(plain, unbooked);

@@ -9,7 +9,7 @@ package io.neurocache.predict.warm;
  * @param waitsAvoided the page views that would have waited without the refreshes, apart from those
  *     of known crawlers
  * @param prefetches the renders that were spent on keeping pages warm
- * @param renders all renders of the pages, including {@code prefetches}
+ * @param renders the renders of the pages that can be kept warm, including {@code prefetches}
  * @param plainRenders the renders that a plain ten-minute cache would have caused
  * @param credit the renders that are saved for later refreshes, which is negative after a deficit
  */

@@ -432,7 +432,7 @@ final class Metrics {
                 s -> s.prediction.pages().prefetches());
         predict.counter(
                 "page_renders",
-                "Estimated renders of long-lived pages, including prefetches.",
+                "Estimated renders of the pages that can be kept warm, including prefetches.",
                 s -> s.prediction.pages().renders());
         predict.counter(
                 "page_renders_plain",
