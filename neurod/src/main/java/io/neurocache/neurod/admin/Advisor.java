@@ -59,6 +59,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     private static final Set<Kind> CACHEABLE =
             Set.of(
                     Kind.NONE,
+                    Kind.OBSERVED,
                     Kind.TRACKING,
                     Kind.EXPIRED,
                     Kind.VARIANT,
@@ -68,6 +69,22 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
 
     /** The visits that met the same kind of obstacle, and the advice for them. */
     record Group<T>(Kind kind, Advice advice, List<T> visits) {}
+
+    /**
+     * What the visitors without a cookie got.
+     *
+     * @param blocked the number of their visits that only the generic preset would have cached
+     * @param cacheable the number of their visits to pages that can be cached already
+     */
+    private record Guests(double blocked, double cacheable) {
+        /**
+         * An application that marks most of its pages forbids the others on purpose, as a shop does
+         * with its cart. The preset would override that.
+         */
+        boolean callForPreset() {
+            return blocked > cacheable || cacheable == 0;
+        }
+    }
 
     static Advisor forPages(@Nullable Site site, boolean isOnlySite) {
         return new Advisor(site, isOnlySite, /* isForPages= */ true);
@@ -111,7 +128,10 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                         .filter(each -> CACHEABLE.contains(obstacle.apply(each).kind()))
                         .mapToDouble(weight)
                         .sum();
-        Function<T, Obstacle> cause = obstacle.andThen(each -> cause(each, blocked, cacheable));
+        var guests = new Guests(blocked, cacheable);
+        Function<T, Obstacle> cause = obstacle.andThen(each -> cause(each, guests));
+        Function<Obstacle, Advice> adviser =
+                guests.callForPreset() ? this::advise : this::adviseWithoutPreset;
         Map<Kind, List<T>> byKind =
                 new TreeMap<>(
                         visits.stream()
@@ -121,30 +141,30 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                 .sorted(
                         Comparator.comparingDouble(
                                 group -> -group.stream().mapToDouble(weight).sum()))
-                .map(group -> group(group, cause, weight))
+                .map(group -> group(group, cause, weight, adviser))
                 .toList();
     }
 
     /**
      * Returns the obstacle to remove first. A visitor's cookie is not to blame if guests without
      * one get no cached pages either, because such an application usually gives everyone a session.
-     *
-     * @param blocked the number of guests' visits that needed the generic preset
-     * @param cacheable the number of guests' visits to pages that can be cached already
      */
-    private Obstacle cause(Obstacle seen, double blocked, double cacheable) {
+    private Obstacle cause(Obstacle seen, Guests guests) {
         return switch (seen.kind()) {
-            case COOKIE -> blocked > cacheable ? NEEDS_PRESET : seen;
+            case COOKIE -> guests.blocked > guests.cacheable ? NEEDS_PRESET : seen;
             case COOKIE_AND_RESPONSE ->
-                    mayUsePreset() && blocked >= cacheable
+                    mayUsePreset() && guests.callForPreset()
                             ? NEEDS_PRESET
                             : new Obstacle(Kind.COOKIE, seen.name());
-            default -> needsPreset(seen) ? NEEDS_PRESET : seen;
+            default -> needsPreset(seen) && guests.callForPreset() ? NEEDS_PRESET : seen;
         };
     }
 
     private <T> Group<T> group(
-            List<T> visits, Function<T, Obstacle> cause, ToDoubleFunction<T> weight) {
+            List<T> visits,
+            Function<T, Obstacle> cause,
+            ToDoubleFunction<T> weight,
+            Function<Obstacle, Advice> adviser) {
         Kind kind = cause.apply(visits.getFirst()).kind();
         Map<String, Double> names = new TreeMap<>();
         visits.forEach(each ->
@@ -154,7 +174,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         Advice advice =
                 kind == Kind.TRACKING
                         ? ignoreParameters(String.join("&", names.keySet()))
-                        : advise(new Obstacle(kind, mostCommon));
+                        : adviser.apply(new Obstacle(kind, mostCommon));
         return new Group<>(kind, advice, visits);
     }
 
@@ -187,6 +207,10 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                             "Use it only if all of those visitors may see the same pages.",
                             List.of("preset=generic")));
         }
+        return adviseWithoutPreset(obstacle);
+    }
+
+    private Advice adviseWithoutPreset(Obstacle obstacle) {
         Preset preset = preset().orElse(null);
         String name = obstacle.name();
         return switch (obstacle.kind()) {
@@ -320,7 +344,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     }
 
     private Change allowCaching(String header, @Nullable Preset preset) {
-        String caution = "This is correct for a personalized response. ";
+        String caution = "This is correct for a cart or another personalized response. ";
         if (preset != null && !preset.advice().isEmpty()) {
             return Change.of(caution + "However, " + preset.advice());
         }

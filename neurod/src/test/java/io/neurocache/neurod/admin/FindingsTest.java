@@ -572,6 +572,39 @@ class FindingsTest {
         assertThat(change("/").line()).endsWith("preset=generic");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Cache-Control: no-store                      | "Cache-Control: no-store"   | correct for a cart
+                    Cache-Control: max-age=60~Set-Cookie: cart=1 | sets the cookie cart        | correct for a login
+                    Server: a                                    | does not specify a lifetime | If all guests
+                    """)
+    void thePresetIsSuggestedOnlyIfMostVisitsNeedIt(String header, String title, String remedy)
+            throws Exception {
+        fields = request -> request.target().equals("/") ? FRESH : header.replace("~", "\r\n");
+        start();
+        repeat(6, VISITOR, "/", BROWSER, HTML);
+        repeat(3, VISITOR, "/cart", BROWSER, HTML);
+        repeat(3, VISITOR, "/checkout", BROWSER, HTML);
+        assertThat(obstacle().title()).endsWith(title);
+        assertThat(obstacle().text()).contains("6 of 12 page views", remedy);
+        assertThat(obstacle().fixes()).isEmpty();
+
+        get(VISITOR, "/about", BROWSER, HTML);
+        assertThat(commands(obstacle())).containsExactly("preset=generic");
+    }
+
+    @Test
+    void theCartOfAnObservedShopDoesNotCallForThePreset() throws Exception {
+        fields = request -> request.target().equals("/") ? FRESH : "Cache-Control: no-store";
+        start("observe: on");
+        repeat(6, VISITOR, "/", BROWSER, HTML);
+        repeat(3, VISITOR, "/cart", BROWSER, HTML);
+        assertThat(obstacle().text()).contains("Another obstacle: The origin prevents caching");
+    }
+
     @Test
     void thePresetIsNotSuggestedForRealLoginsOrForFiles() throws Exception {
         fields =
