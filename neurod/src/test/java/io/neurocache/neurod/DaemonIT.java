@@ -2,6 +2,7 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -66,6 +67,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -1084,6 +1086,60 @@ final class DaemonIT {
 
         String message = String.valueOf(exception.getMessage());
         assertThat(message).contains("no certificate found");
+    }
+
+    @Test
+    void listsOfPopularObjectsAreLimitedApartFromLookups() throws Exception {
+        String response =
+                "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 2\r\n\r\nok";
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(response))) {
+            writeOrigins("origins: [{ pattern: '**', origin: '%s' }]".formatted(origin.address()));
+            try (Running running = start()) {
+                Await.until(() -> hitIsListed(running), log.list::toString);
+
+                // Both kinds of request wait for this worker, and keep their permits meanwhile.
+                var resume = new CompletableFuture<Boolean>();
+                running.node.edge.inspections().execute(resume::join);
+                List<CompletableFuture<String>> lists;
+                List<CompletableFuture<String>> lookups;
+                try {
+                    lists = sendUntilOneEnds(running, 17, "/admin/top");
+                    lookups = sendUntilOneEnds(running, 17, "/admin/object?key=a&timeout=60000");
+                } finally {
+                    resume.complete(true);
+                }
+
+                for (var responses : List.of(lists, lookups)) {
+                    assertThat(responses.stream().map(CompletableFuture::join))
+                            .filteredOn(each -> !each.startsWith("200"))
+                            .singleElement(STRING)
+                            .startsWith("503 Too many concurrent requests");
+                }
+                assertThat(running.send("GET", "/admin/top", "")).startsWith("200");
+            }
+        }
+    }
+
+    private static boolean hitIsListed(Running running) {
+        return assertDoesNotThrow(() ->
+                get(running.node.edge.address().getPort(), "/cache/a") == 200
+                        && running.send("GET", "/admin/top", "").contains("\"key\":\"a\""));
+    }
+
+    /** Sends concurrent requests, and returns as soon as one of them has a response. */
+    private static List<CompletableFuture<String>> sendUntilOneEnds(
+            Running running, int count, String path) {
+        List<CompletableFuture<String>> responses = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            responses.add(
+                    CompletableFuture.supplyAsync(
+                            () -> assertDoesNotThrow(() -> running.send("GET", path, "")),
+                            Thread::startVirtualThread));
+        }
+        Await.until(
+                () -> responses.stream().anyMatch(CompletableFuture::isDone),
+                () -> "no request for " + path + " was refused");
+        return responses;
     }
 
     @Test
