@@ -136,7 +136,7 @@ prediction() {
   expect "the blog has changed" 'revision 2$'
   # On a busy machine, a node may have missed the readers of some posts.
   within "$stop_deadline_seconds" has_refreshed "$posts" || within "$start_deadline_seconds" has_refreshed 1 || true
-  note "Nobody is reading, but the nodes have had the origin render $(total page_prefetches) posts again. Now a reader returns."
+  note "While nobody was reading, the nodes refreshed $(total page_prefetches) posts. Now a reader returns."
   run "./playground.sh read cold"
   local cold=$output
   run "./playground.sh read warm"
@@ -147,8 +147,8 @@ prediction() {
   fi
   output=$cold$'\n'$output
   expect "every post showed the edit" " $posts showed revision 2" 2
-  note "This blog is new, so the refreshes used its starting credit of 100 renders. Beyond that credit, the nodes spend"
-  note "only the renders that they have saved compared with a ten-minute cache."
+  note "A new site may spend up to 100 renders on such refreshes. After that, the nodes spend only the renders that"
+  note "they have saved compared with a ten-minute cache."
   if ! responds "$edge/metrics.json" '"model":"shipped"'; then
     note "GPT-2 is not running, so a simple rule chose the order of the refreshes. See $state/node1.log."
   elif [ "$(total forecasts)" -gt 0 ]; then
@@ -171,6 +171,9 @@ story() {
   outage
   failover
   prediction
+  # The comparison is over, so the blog no longer needs its exception. A site's advice covers only the visits since
+  # its settings last changed, which leaves out the waits that the comparison caused on purpose.
+  configure_sites 1 '[]'
   $neuroctl ui --timeout 1m >"$state/link" &
   link_request=$!
   say
@@ -382,12 +385,15 @@ read_section() {
 # Generates traffic for the dashboard. Each visitor loads two product pages with their files, and then the news, a
 # private page or a broken link. Errors are ignored, because the user may kill processes to see what happens.
 visit_forever() {
-  local node product more=(private missing news news news)
+  local node visitor more=(private missing news news news)
+  # Fill the cache first. A node stores a peer's page on the second request.
+  for _ in 1 2; do curl -H 'Host: shop.example' "$edge/shop/[1-10]" >/dev/null || true; done
   while [ -f "$state/ports" ]; do
     for node in "${nodes[@]}"; do
-      product=shop/$((RANDOM % (1 + RANDOM % 10) + 1))
-      as_visitor $((RANDOM % 250 + 1)) shop.example \
-        "$(url_of "$node")/{shop/1,$product,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true
+      visitor=$((RANDOM % 250 + 1))
+      # The pages come from the first node, because the downloads push them out of the other caches.
+      as_visitor "$visitor" shop.example "$edge/shop/{1,$((RANDOM % (1 + RANDOM % 10) + 1))}" \
+        "$(url_of "$node")/{style.css,app.js,logo.svg,picture.png,sales,short,${more[RANDOM % 5]}}" || true
       as_visitor $((RANDOM % 250 + 1)) blog.example "$(url_of "$node")/warm/$((RANDOM % posts + 1))/" || true
     done
     sleep 1.5
@@ -452,6 +458,11 @@ write_configuration() {
       say "  - { id: $id, raft: '127.0.0.1:$((raft_port + id - 1))', edge: '127.0.0.1:$((port + id - 1))' }"
     done
   } >"$state/nodes.yaml"
+}
+
+# configure_sites VERSION BLOG_ROUTES: replaces that version of the cluster's shared configuration, in which the
+# dashboard can change the sites.
+configure_sites() {
   # Addressing the origin as localhost makes the blog a separate origin. Its refreshes would otherwise give way to the
   # misses of the other sites.
   cat >"$state/origins.yaml" <<YAML
@@ -462,17 +473,20 @@ sites:
     origin: http://127.0.0.1:$origin_port
     routes:
       - { path: /short, stale-while-revalidate: auto }
+      - { path: "/shop/**", stale-while-revalidate: 1h }
   blog.example:
     origin: http://localhost:$origin_port
     preset: ghost
-    routes:
-      - { path: "/cold/**", prefetch: off }
+    routes: $2
   files.example: http://127.0.0.1:$origin_port
   "*":
     origin: http://127.0.0.1:$origin_port
     routes:
       - { path: /short, prefetch: off }
 YAML
+  # This request does the same as "neuroctl config apply", without the time that it takes to start a JVM.
+  as_admin -H "If-Match: \"$1\"" -T "$state/origins.yaml" "$edge/admin/config" \
+    || die "cannot configure the sites; see $state/node1.log"
 }
 
 read_configuration() {
@@ -507,10 +521,7 @@ play() {
   trap 'exit 130' INT TERM
   say "Starting a demo site (the origin) on $origin, and three nodes in front of it."
   start origin "${nodes[@]}"
-  # The sites go into the cluster's shared configuration, so that the dashboard can change them. This request
-  # does the same as "neuroctl config apply", without the time that it takes to start a JVM.
-  as_admin -H 'If-Match: "0"' -T "$state/origins.yaml" "$edge/admin/config" \
-    || die "cannot configure the sites; see $state/node1.log"
+  configure_sites 0 '[{ path: "/cold/**", prefetch: off }]'
   story
   errors=$(.ci/check-logs "$state"/node?.log) || failed "the nodes have logged errors: $errors"
   [ "$failures" -eq 0 ] || die "$failures of the checks failed. The logs are in $state."

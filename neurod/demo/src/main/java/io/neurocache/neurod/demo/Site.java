@@ -104,6 +104,7 @@ final class Site {
             case Blog.SITEMAP -> blog.sitemap();
             case "/news" -> news(exchange);
             case "/publish" -> publish();
+            case "/sales" -> salesFigure();
             case "/fail" -> failure(number(query, "status", 503, 400, 599), "no-store");
             case "/stats" -> stats(query.get("of"));
             default -> failure(404, "public, max-age=5");
@@ -132,6 +133,13 @@ final class Site {
                 "<!doctype html><title>Product</title><p>%d sold today</p>\n"
                         .formatted(sales.incrementAndGet());
         return DemoResponse.text(200, HTML, "public, max-age=10", html);
+    }
+
+    /** Returns a figure that expires often, which gives the nodes a popular object to refresh. */
+    private DemoResponse salesFigure() throws InterruptedException {
+        Thread.sleep(SHOP_DELAY);
+        String text = sales.get() + " sold today\n";
+        return DemoResponse.text(200, DemoResponse.PLAIN, "public, max-age=10", text);
     }
 
     /** Returns a file of 16, 32, 64 or 128 KB whose content depends only on its ID. */
