@@ -18,9 +18,17 @@ import java.util.function.LongConsumer;
 final class Index {
     /**
      * The small table has one in this many buckets, which is enough for a slab whose objects
-     * average 5 KiB.
+     * average 7 KiB.
      */
     private static final int SMALL_PART = 8;
+
+    /**
+     * New keys keep the small table at its limit. After many replacements, a search for an absent
+     * key examines fewer than two buckets at this load, but about twenty at 80%.
+     */
+    private static final int SMALL_LOAD_PERCENT = 60;
+
+    private static final int LARGE_LOAD_PERCENT = 80;
 
     private final IndexTable small;
     private final IndexTable large;
@@ -45,8 +53,22 @@ final class Index {
         long largeStart = geometry.index + smallBuckets * Geometry.BUCKET_BYTES;
         small =
                 new IndexTable(
-                        tables, geometry.index, smallBuckets, descriptors, headSlots, release);
-        large = new IndexTable(tables, largeStart, largeBuckets, descriptors, headSlots, release);
+                        tables,
+                        geometry.index,
+                        smallBuckets,
+                        SMALL_LOAD_PERCENT,
+                        descriptors,
+                        headSlots,
+                        release);
+        large =
+                new IndexTable(
+                        tables,
+                        largeStart,
+                        largeBuckets,
+                        LARGE_LOAD_PERCENT,
+                        descriptors,
+                        headSlots,
+                        release);
         capacity = small.capacity + large.capacity;
     }
 

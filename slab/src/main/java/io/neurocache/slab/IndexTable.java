@@ -34,8 +34,6 @@ final class IndexTable {
     private static final int MAX_PROBES = 256;
 
     private static final int CONTROL = Geometry.BUCKET_ENTRIES * 8;
-    private static final int LOAD_NUMERATOR = 4;
-    private static final int LOAD_DENOMINATOR = 5;
     private static final int MAX_REREADS = 64;
 
     private final MappedMemory tables;
@@ -53,6 +51,7 @@ final class IndexTable {
      * Creates an empty table.
      *
      * @param start the offset of the first bucket in {@code tables}
+     * @param loadPercent the share of the entries that may be used
      * @param release a function that releases an object if a lookup retains it and then finds that
      *     the key does not match
      */
@@ -60,6 +59,7 @@ final class IndexTable {
             MappedMemory tables,
             long start,
             long buckets,
+            int loadPercent,
             Descriptors descriptors,
             HeadSlots headSlots,
             LongConsumer release) {
@@ -69,7 +69,7 @@ final class IndexTable {
         this.buckets = buckets;
         this.descriptors = descriptors;
         this.headSlots = headSlots;
-        this.capacity = buckets * Geometry.BUCKET_ENTRIES / LOAD_DENOMINATOR * LOAD_NUMERATOR;
+        this.capacity = buckets * Geometry.BUCKET_ENTRIES * loadPercent / 100;
     }
 
     long size() {

@@ -77,7 +77,7 @@ public record SlabConfig(
 
     /**
      * Returns the number of bytes of anonymous memory that the indexes of all files can need. They
-     * use an eighth of it until they hold one object for every 5 KiB of the slab, and soon use all
+     * use an eighth of it until they hold one object for every 7 KiB of the slab, and soon use all
      * of it after that.
      */
     public long indexBytes() {

@@ -10,7 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +85,7 @@ class IndexTest {
     @Test
     void objectsOfOrdinarySizeUseAnEighthOfTheIndex() {
         Geometry geometry = store.geometry;
-        for (int i = 0; i < geometry.sizeBytes / (6 << 10); i++) {
+        for (int i = 0; i < geometry.sizeBytes / (7 << 10); i++) {
             assertTrue(put(i));
         }
         long end = geometry.descriptorStates;
@@ -114,7 +119,41 @@ class IndexTest {
         assertEquals(0, passedOver());
     }
 
-    /** The index of an 8 MiB slab has 16,384 entries, of which 80% are used. */
+    /**
+     * The small table is nearly full, so the threads' keys go into either table, and the large one
+     * keeps becoming empty.
+     */
+    @Test
+    void concurrentWritersNeverHideEachOthersKeys() throws Exception {
+        int fixed = (int) (store.geometry.buckets / 8 * Geometry.BUCKET_ENTRIES * 60 / 100) - 2;
+        for (int i = 0; i < fixed; i++) {
+            assertTrue(put(i));
+        }
+        try (ExecutorService executor = Executors.newFixedThreadPool(4)) {
+            List<Future<?>> writers =
+                    IntStream.range(fixed, fixed + 4)
+                            .<Future<?>>mapToObj(own -> executor.submit(() -> churn(own, fixed)))
+                            .toList();
+            for (Future<?> writer : writers) {
+                writer.get();
+            }
+        }
+        assertEquals(fixed, slab.stats().objects());
+        Audit.check(slab);
+    }
+
+    private void churn(int own, int fixed) {
+        for (int i = 0; i < 1000; i++) {
+            assertTrue(put(own));
+            assertTrue(put(own));
+            assertTrue(TestSlab.get(slab, key(own)).isPresent());
+            assertTrue(TestSlab.get(slab, key(i % fixed)).isPresent());
+            assertTrue(slab.remove(key(own)));
+            assertEquals(Slab.NONE, slab.acquire(key(own)));
+        }
+    }
+
+    /** The index of an 8 MiB slab has 16,384 entries, of which about 78% are used. */
     @Test
     void fullIndexEvictsOrRejects() {
         int capacity = (int) store.index.capacity;
