@@ -4,28 +4,22 @@ import { Link } from "../components/Link";
 import { MechanismTable } from "../components/MechanismTable";
 import { ForecastBars, Lines } from "../components/PredictionCharts";
 import { RangePicker } from "../components/RequestsChart";
-import {
-  count,
-  counted,
-  nodeName,
-  percent,
-  waitingTime,
-} from "../domain/format";
+import { count, counted, nodeName, percent, waitingTime } from "../domain/format";
 import { columnsOf } from "../domain/history";
 import { counters, metric, metricText, total } from "../domain/metrics";
 import {
-  accountOf,
-  CHARTED,
-  extraShare,
-  forecastBins,
-  gainsPerMinute,
-  mostPrefetched,
-  rateOf,
-  savedShares,
-  type Warming,
-  type WarmPages,
-  warmingByOrigin,
-  warmPagesOf,
+    accountOf,
+    CHARTED,
+    extraShare,
+    forecastBins,
+    gainsPerMinute,
+    mostPrefetched,
+    rateOf,
+    savedShares,
+    type Warming,
+    type WarmPages,
+    warmingByOrigin,
+    warmPagesOf,
 } from "../domain/prediction";
 import { shortOrigin } from "../domain/routes";
 import { useEvents, useView } from "../store/hooks";
@@ -41,292 +35,246 @@ const POINTS = 30;
 
 /** The Prediction page, which shows how well the models do and what each mechanism gains and costs. */
 export function PredictScreen() {
-  const { state, historyStepMs } = useView();
-  const series = useSeries(
-    POINTS,
-    (metrics) => counters(metrics, CHARTED),
-    (history) => columnsOf(history, CHARTED),
-  );
-  const sums = CHARTED.map((_, i) =>
-    series.points.reduce((sum, { rates }) => sum + (rates?.[i] ?? 0), 0),
-  );
-  const metrics = state.nodes.map((each) => each.metrics);
-  const budgets = metrics
-    .map((each) => metric(each, "predict.budget"))
-    .filter((b) => b !== null);
-  const budget = budgets.length === 0 ? null : Math.max(...budgets);
-  const account = accountOf(metrics);
-  const warmPages = warmPagesOf(metrics);
-  if (historyStepMs !== null) {
-    return (
-      <h1 className="panel state">
-        This page cannot be rewound that far. Go back to live and choose a
-        longer time range.
-      </h1>
+    const { state, historyStepMs } = useView();
+    const series = useSeries(
+        POINTS,
+        (metrics) => counters(metrics, CHARTED),
+        (history) => columnsOf(history, CHARTED),
     );
-  }
-  return (
-    <>
-      <h1 className="visually-hidden">Prediction</h1>
-      {warmPages === null ? null : <Warm pages={warmPages} />}
-      <div className="saved">
-        <p className="figure" data-testid="saved">
-          {count(account?.waits ?? null)}{" "}
-          <span>{account?.waits === 1 ? "wait" : "waits"} avoided</span>
-        </p>
-        <div>
-          {account === null ? null : (
-            <p>
-              Since the nodes started, the origins have received{" "}
-              {counted(account.received, "request")}, including{" "}
-              {count(account.spent)} sent in the background to spare visitors a
-              wait.
-            </p>
-          )}
-          {budget === 0 ? (
-            <p>Prefetching is off. Turn it on with neuroctl predict on.</p>
-          ) : null}
-          {state.nodes.map(({ id, metrics }) => (
-            <ModelProblem key={id} id={id} metrics={metrics} />
-          ))}
-        </div>
-      </div>
-      <div className="two prediction">
-        <Block
-          title="Eviction: PPO against LRU"
-          note={<RangePicker windowMs={series.windowMs} />}
-        >
-          <Eviction series={series} sums={sums} />
-        </Block>
-        <Block
-          title="Forecasts against what happened"
-          note="since the nodes started"
-        >
-          <Forecasts metrics={metrics} />
-        </Block>
-        <Block title="By mechanism" note="since the nodes started">
-          {account === null ? (
-            <p className="calm">No node has reported these counts.</p>
-          ) : (
-            <MechanismTable account={account} />
-          )}
-          <p className="soft">
-            When a background request avoids a wait, it replaces the request
-            that the visitor would have caused. So does a read-ahead that is
-            still running when the visitor arrives, although it only shortens
-            the wait.
-          </p>
-        </Block>
-        <div>
-          <Block title="All mechanisms over time" note="per minute">
-            {Math.max(...gainsPerMinute(sums)) === 0 ? (
-              <p className="calm">No mechanism was active in this period.</p>
-            ) : (
-              <Lines
-                label="Avoided waits and background requests per minute, over time"
-                names={["waits avoided", "origin requests"]}
-                series={series}
-                read={gainsPerMinute}
-                minTop={4}
-                format={count}
-              />
-            )}
-          </Block>
-          <Block
-            title="Prefetch budget per origin"
-            note="cacheable objects, except read-ahead"
-          >
-            <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
-          </Block>
-          <Block title="Prefetched most often" note="chance of a visit">
-            <MostPrefetched />
-          </Block>
-        </div>
-      </div>
-    </>
-  );
+    const sums = CHARTED.map((_, i) =>
+        series.points.reduce((sum, { rates }) => sum + (rates?.[i] ?? 0), 0),
+    );
+    const metrics = state.nodes.map((each) => each.metrics);
+    const budgets = metrics.map((each) => metric(each, "predict.budget")).filter((b) => b !== null);
+    const budget = budgets.length === 0 ? null : Math.max(...budgets);
+    const account = accountOf(metrics);
+    const warmPages = warmPagesOf(metrics);
+    if (historyStepMs !== null) {
+        return (
+            <h1 className="panel state">
+                This page cannot be rewound that far. Go back to live and choose a longer time
+                range.
+            </h1>
+        );
+    }
+    return (
+        <>
+            <h1 className="visually-hidden">Prediction</h1>
+            {warmPages === null ? null : <Warm pages={warmPages} />}
+            <div className="saved">
+                <p className="figure" data-testid="saved">
+                    {count(account?.waits ?? null)}{" "}
+                    <span>{account?.waits === 1 ? "wait" : "waits"} avoided</span>
+                </p>
+                <div>
+                    {account === null ? null : (
+                        <p>
+                            Since the nodes started, the origins have received{" "}
+                            {counted(account.received, "request")}, including {count(account.spent)}{" "}
+                            sent in the background to spare visitors a wait.
+                        </p>
+                    )}
+                    {budget === 0 ? (
+                        <p>Prefetching is off. Turn it on with neuroctl predict on.</p>
+                    ) : null}
+                    {state.nodes.map(({ id, metrics }) => (
+                        <ModelProblem key={id} id={id} metrics={metrics} />
+                    ))}
+                </div>
+            </div>
+            <div className="two prediction">
+                <Block
+                    title="Eviction: PPO against LRU"
+                    note={<RangePicker windowMs={series.windowMs} />}
+                >
+                    <Eviction series={series} sums={sums} />
+                </Block>
+                <Block title="Forecasts against what happened" note="since the nodes started">
+                    <Forecasts metrics={metrics} />
+                </Block>
+                <Block title="By mechanism" note="since the nodes started">
+                    {account === null ? (
+                        <p className="calm">No node has reported these counts.</p>
+                    ) : (
+                        <MechanismTable account={account} />
+                    )}
+                    <p className="soft">
+                        When a background request avoids a wait, it replaces the request that the
+                        visitor would have caused. So does a read-ahead that is still running when
+                        the visitor arrives, although it only shortens the wait.
+                    </p>
+                </Block>
+                <div>
+                    <Block title="All mechanisms over time" note="per minute">
+                        {Math.max(...gainsPerMinute(sums)) === 0 ? (
+                            <p className="calm">No mechanism was active in this period.</p>
+                        ) : (
+                            <Lines
+                                label="Avoided waits and background requests per minute, over time"
+                                names={["waits avoided", "origin requests"]}
+                                series={series}
+                                read={gainsPerMinute}
+                                minTop={4}
+                                format={count}
+                            />
+                        )}
+                    </Block>
+                    <Block
+                        title="Prefetch budget per origin"
+                        note="cacheable objects, except read-ahead"
+                    >
+                        <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
+                    </Block>
+                    <Block title="Prefetched most often" note="chance of a visit">
+                        <MostPrefetched />
+                    </Block>
+                </div>
+            </div>
+        </>
+    );
 }
 
 function Warm({ pages }: { pages: WarmPages }) {
-  return (
-    <div className="saved" data-testid="warm-pages">
-      <p className="figure">
-        {count(pages.warm)} <span>of {counted(pages.known, "page")} warm</span>
-      </p>
-      <div>
-        <p>
-          Visitors get a warm page without waiting for the application. Since
-          the nodes started, keeping pages warm has cost{" "}
-          {counted(pages.prefetches, "render")} and avoided{" "}
-          {counted(pages.waitsAvoided, "wait")}.
-        </p>
-        <p>
-          In all, the pages that can be kept warm took{" "}
-          {counted(pages.renders, "render")}. Behind a plain ten-minute cache,
-          they would have taken {count(pages.plainRenders)}.
-        </p>
-      </div>
-    </div>
-  );
+    return (
+        <div className="saved" data-testid="warm-pages">
+            <p className="figure">
+                {count(pages.warm)} <span>of {counted(pages.known, "page")} warm</span>
+            </p>
+            <div>
+                <p>
+                    Visitors get a warm page without waiting for the application. Since the nodes
+                    started, keeping pages warm has cost {counted(pages.prefetches, "render")} and
+                    avoided {counted(pages.waitsAvoided, "wait")}.
+                </p>
+                <p>
+                    In all, the pages that can be kept warm took {counted(pages.renders, "render")}.
+                    Behind a plain ten-minute cache, they would have taken{" "}
+                    {count(pages.plainRenders)}.
+                </p>
+            </div>
+        </div>
+    );
 }
 
-function Eviction({
-  series,
-  sums,
-}: {
-  series: Series;
-  sums: readonly number[];
-}) {
-  const { nodes } = useView().state;
-  const all = nodes.map((each) => each.metrics);
-  const updates = total(all, "predict.policy_updates");
-  const [saved, savedByLru] = savedShares(sums);
-  if (updates === null)
-    return (
-      <p className="calm">
-        No node reports a PPO agent. It runs with --eviction ppo.
-      </p>
-    );
-  if (
-    !total(all, "storage.evictions") &&
-    rateOf(sums, "storage.evictions") === 0
-  ) {
-    return (
-      <p className="calm">
-        The cache has not had to evict anything yet. The comparison appears once
-        it is full, because until then every policy keeps the same objects.
-      </p>
-    );
-  }
-  if (saved === null)
-    return <p className="calm">No requests were compared in this period.</p>;
-  return (
-    <>
-      <Lines
-        label="The share of the origin's cost that the cache saved and that LRU would have saved, over time"
-        names={["origin cost saved", "with LRU"]}
-        series={series}
-        read={savedShares}
-        minTop={0.04}
-        format={(level) => percent(level, 0)}
-      />
-      <p>
-        In this period, the cache saved <b>{percent(saved)}</b> of the origin's
-        cost. LRU would have saved <b>{percent(savedByLru)}</b> on the same
-        requests. The agent has taken {counted(updates, "training step")}.
-      </p>
-      {nodes.map(({ id, metrics }) => {
-        const live = metricText(metrics, "predict", "policy_live");
-        return live === "" || live === "ppo" ? null : (
-          <p key={id} className="soft">
-            {nodeName(id)} is currently using {live}, because its agent fell
-            behind.
-          </p>
+function Eviction({ series, sums }: { series: Series; sums: readonly number[] }) {
+    const { nodes } = useView().state;
+    const all = nodes.map((each) => each.metrics);
+    const updates = total(all, "predict.policy_updates");
+    const [saved, savedByLru] = savedShares(sums);
+    if (updates === null)
+        return <p className="calm">No node reports a PPO agent. It runs with --eviction ppo.</p>;
+    if (!total(all, "storage.evictions") && rateOf(sums, "storage.evictions") === 0) {
+        return (
+            <p className="calm">
+                The cache has not had to evict anything yet. The comparison appears once it is full,
+                because until then every policy keeps the same objects.
+            </p>
         );
-      })}
-    </>
-  );
+    }
+    if (saved === null) return <p className="calm">No requests were compared in this period.</p>;
+    return (
+        <>
+            <Lines
+                label="The share of the origin's cost that the cache saved and that LRU would have saved, over time"
+                names={["origin cost saved", "with LRU"]}
+                series={series}
+                read={savedShares}
+                minTop={0.04}
+                format={(level) => percent(level, 0)}
+            />
+            <p>
+                In this period, the cache saved <b>{percent(saved)}</b> of the origin's cost. LRU
+                would have saved <b>{percent(savedByLru)}</b> on the same requests. The agent has
+                taken {counted(updates, "training step")}.
+            </p>
+            {nodes.map(({ id, metrics }) => {
+                const live = metricText(metrics, "predict", "policy_live");
+                return live === "" || live === "ppo" ? null : (
+                    <p key={id} className="soft">
+                        {nodeName(id)} is currently using {live}, because its agent fell behind.
+                    </p>
+                );
+            })}
+        </>
+    );
 }
 
 function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
-  const bins = forecastBins(metrics);
-  const models = metrics
-    .filter((each) => forecastBins([each]).some(({ checked }) => checked > 0))
-    .map((each) =>
-      metricText(each, "predict", "model") === "rate"
-        ? "the rate rule"
-        : "GPT-2",
-    );
-  if (models.length === 0) {
-    return (
-      <p className="calm">
-        No forecast has been checked yet. GPT-2 makes one when an object that
-        several visitors have requested is about to expire, and the result is
-        known one lifetime later.
-      </p>
-    );
-  }
-  return (
-    <>
-      <ForecastBars bins={bins} />
-      <p>
-        When an object expires, {[...new Set(models)].join(" or ")} forecasts
-        the chance of a visit within its next lifetime. The forecasts are
-        grouped by that chance. If they are accurate, the two bars of each group
-        are equally high.
-      </p>
-    </>
-  );
-}
-
-function ModelProblem({
-  id,
-  metrics,
-}: {
-  id: number;
-  metrics: Metrics | null;
-}) {
-  const problem = metricText(metrics, "predict", "model_problem");
-  if (problem === "") return null;
-  return (
-    <p className="soft">
-      {nodeName(id)} is still using {metricText(metrics, "predict", "model")}:{" "}
-      {problem}
-    </p>
-  );
-}
-
-function Budgets({
-  origins,
-  budget,
-}: {
-  origins: [string, Warming][];
-  budget: number;
-}) {
-  if (origins.length === 0)
-    return <p className="calm">No cacheable objects have been fetched yet.</p>;
-  return (
-    <ul className="ahead budgets">
-      {origins.map(([origin, warming]) => {
-        const extra = Math.max(0, extraShare(warming) ?? 0);
-        return (
-          <li key={origin}>
-            <code>{shortOrigin(origin)}</code>
-            <span className="soft">
-              {waitingTime(warming.savedSeconds)} saved
-            </span>
-            <i>
-              <i
-                style={{ width: `${Math.min(1, extra / budget || 0) * 100}%` }}
-              />
-            </i>
-            <b>
-              {percent(extra, 0)} of {percent(budget, 0)}
-            </b>
-          </li>
+    const bins = forecastBins(metrics);
+    const models = metrics
+        .filter((each) => forecastBins([each]).some(({ checked }) => checked > 0))
+        .map((each) =>
+            metricText(each, "predict", "model") === "rate" ? "the rate rule" : "GPT-2",
         );
-      })}
-    </ul>
-  );
+    if (models.length === 0) {
+        return (
+            <p className="calm">
+                No forecast has been checked yet. GPT-2 makes one when an object that several
+                visitors have requested is about to expire, and the result is known one lifetime
+                later.
+            </p>
+        );
+    }
+    return (
+        <>
+            <ForecastBars bins={bins} />
+            <p>
+                When an object expires, {[...new Set(models)].join(" or ")} forecasts the chance of
+                a visit within its next lifetime. The forecasts are grouped by that chance. If they
+                are accurate, the two bars of each group are equally high.
+            </p>
+        </>
+    );
+}
+
+function ModelProblem({ id, metrics }: { id: number; metrics: Metrics | null }) {
+    const problem = metricText(metrics, "predict", "model_problem");
+    if (problem === "") return null;
+    return (
+        <p className="soft">
+            {nodeName(id)} is still using {metricText(metrics, "predict", "model")}: {problem}
+        </p>
+    );
+}
+
+function Budgets({ origins, budget }: { origins: [string, Warming][]; budget: number }) {
+    if (origins.length === 0)
+        return <p className="calm">No cacheable objects have been fetched yet.</p>;
+    return (
+        <ul className="ahead budgets">
+            {origins.map(([origin, warming]) => {
+                const extra = Math.max(0, extraShare(warming) ?? 0);
+                return (
+                    <li key={origin}>
+                        <code>{shortOrigin(origin)}</code>
+                        <span className="soft">{waitingTime(warming.savedSeconds)} saved</span>
+                        <i>
+                            <i style={{ width: `${Math.min(1, extra / budget || 0) * 100}%` }} />
+                        </i>
+                        <b>
+                            {percent(extra, 0)} of {percent(budget, 0)}
+                        </b>
+                    </li>
+                );
+            })}
+        </ul>
+    );
 }
 
 function MostPrefetched() {
-  const all = useEvents((events, end) => mostPrefetched(events, end, LISTED));
-  if (all.length === 0)
-    return <p className="calm">No prefetches in the loaded events.</p>;
-  return (
-    <ul className="ahead">
-      {all.map(({ key, times, chance }) => (
-        <li key={key}>
-          <Link href={linkTo("/explain", explainQuery(key))}>
-            <code>{key}</code>
-          </Link>
-          <span className="soft">
-            {times === 1 ? "once" : `${count(times)} times`}
-          </span>
-          <b>{percent(chance, 0)}</b>
-        </li>
-      ))}
-    </ul>
-  );
+    const all = useEvents((events, end) => mostPrefetched(events, end, LISTED));
+    if (all.length === 0) return <p className="calm">No prefetches in the loaded events.</p>;
+    return (
+        <ul className="ahead">
+            {all.map(({ key, times, chance }) => (
+                <li key={key}>
+                    <Link href={linkTo("/explain", explainQuery(key))}>
+                        <code>{key}</code>
+                    </Link>
+                    <span className="soft">{times === 1 ? "once" : `${count(times)} times`}</span>
+                    <b>{percent(chance, 0)}</b>
+                </li>
+            ))}
+        </ul>
+    );
 }
