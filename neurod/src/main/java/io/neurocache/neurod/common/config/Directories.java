@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 
 /** Finds mistakes in the use of directories as origins. */
 final class Directories {
-    private static final Pattern FOLDER = Pattern.compile("/?(\\w[\\w./-]*)/\\*\\*");
+    /** Excludes "..", with which a warning could reveal whether any file on the host exists. */
+    private static final Pattern FOLDER = Pattern.compile("/?(?!.*\\.\\.)(\\w[\\w./-]*)/\\*\\*");
 
     private Directories() {}
 

@@ -88,5 +88,10 @@ final class DirectoriesTest {
                                 .warnings()
                                 .toString())
                 .contains("add rewrite");
+        assertThat(
+                        read("{ origin: 1, routes: [{ path: '/a/../../b/**', origin: ./www }] }")
+                                .warnings()
+                                .toString())
+                .doesNotContain("does not exist");
     }
 }
