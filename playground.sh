@@ -173,7 +173,7 @@ story() {
   prediction
   # The comparison is over, so the blog no longer needs its exception. A site's advice covers only the visits since
   # its settings last changed, which leaves out the waits that the comparison caused on purpose.
-  configure_sites 1 '[]'
+  if configure_sites 1 '[]'; then note "From now on, the nodes keep /cold/ warm too."; fi
   $neuroctl ui --timeout 1m >"$state/link" &
   link_request=$!
   say
@@ -485,8 +485,7 @@ sites:
       - { path: /short, prefetch: off }
 YAML
   # This request does the same as "neuroctl config apply", without the time that it takes to start a JVM.
-  as_admin -H "If-Match: \"$1\"" -T "$state/origins.yaml" "$edge/admin/config" \
-    || die "cannot configure the sites; see $state/node1.log"
+  as_admin -H "If-Match: \"$1\"" -T "$state/origins.yaml" "$edge/admin/config"
 }
 
 read_configuration() {
@@ -521,7 +520,7 @@ play() {
   trap 'exit 130' INT TERM
   say "Starting a demo site (the origin) on $origin, and three nodes in front of it."
   start origin "${nodes[@]}"
-  configure_sites 0 '[{ path: "/cold/**", prefetch: off }]'
+  configure_sites 0 '[{ path: "/cold/**", prefetch: off }]' || die "cannot configure the sites; see $state/node1.log"
   story
   errors=$(.ci/check-logs "$state"/node?.log) || failed "the nodes have logged errors: $errors"
   [ "$failures" -eq 0 ] || die "$failures of the checks failed. The logs are in $state."
