@@ -204,7 +204,8 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                             "Cache pages for guests",
                             "The generic preset caches them for a minute for visitors without a"
                                     + " session.",
-                            "Use it only if all of those visitors may see the same pages.",
+                            "Use it only if all of those visitors may see the same pages. A cart"
+                                    + " should stay uncached.",
                             List.of("preset=generic")));
         }
         return adviseWithoutPreset(obstacle);
