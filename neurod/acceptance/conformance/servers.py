@@ -49,6 +49,12 @@ class Node(launcher.Node):
         listeners = [{"http": f"127.0.0.1:{HTTP_PORT}"}, {"https": f"127.0.0.1:{HTTPS_PORT}"}]
         self.write("origins.yaml", {"sites": {"*": site | settings}, "listen": listeners})
 
+    def reconfigure(self, settings):
+        """Replaces the site's settings on the running node."""
+        self.configure(settings)
+        status, text = self.request("POST", "/admin/reload", {})
+        expect(status == 200, f"the node refused to reload with status {status}: {text}")
+
 
 @contextmanager
 def server(*command, port, log, **options):

@@ -22,8 +22,7 @@ def install():
 def test(logs):
     with Node(logs) as node:
         for port, name in enumerate(FILES, ORIGIN_PORT):
-            node.configure({"origin": f"127.0.0.1:{port}", "cache": "off"})
-            node.api("/admin/reload", {})
+            node.reconfigure({"origin": f"127.0.0.1:{port}", "cache": "off"})
             env = {"TEST_NGINX_BINARY": "/usr/sbin/nginx", "TEST_NGINX_GLOBALS": "user root;",
                    "NODE_PORT": str(HTTPS_PORT), "ORIGIN_PORT": str(port)}
             log = logs / f"{name}.log"

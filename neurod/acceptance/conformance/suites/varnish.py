@@ -35,8 +35,7 @@ def test(logs):
     with Node(logs) as node:
         for port, (name, script) in enumerate(portable_cases(), ORIGIN_PORT):
             # Each case gets an empty cache, a new origin and its own host, so that it cannot affect the next one.
-            node.configure({"origin": f"127.0.0.1:{port}", "default-ttl": "120s"})
-            node.api("/admin/reload", {})
+            node.reconfigure({"origin": f"127.0.0.1:{port}", "default-ttl": "120s"})
             node.api("/purge", {"all": True})
             file = logs / f"{name}.vtc"
             file.write_text(re.sub("(?m)^server s1", f"server s1 -listen 127.0.0.1:{port}", script, count=1), "latin-1")
