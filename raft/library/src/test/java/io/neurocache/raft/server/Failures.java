@@ -2,9 +2,10 @@ package io.neurocache.raft.server;
 
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Message;
+import io.neurocache.raft.wire.WireException;
 import java.util.Collection;
 
-/** A listener that collects only the messages of servers that stop by themselves. */
+/** A listener that collects the messages of servers that stop by themselves and ignores clients. */
 record Failures(Collection<String> messages) implements RaftListener {
     @Override
     public long idleTickNanos() {
@@ -18,7 +19,21 @@ record Failures(Collection<String> messages) implements RaftListener {
 
     @Override
     public ClientReceiver connected(PortConnection connection) {
-        throw new UnsupportedOperationException("nobody connects");
+        return new ClientReceiver() {
+            @Override
+            public void request(byte[] bytes, int offset, int length) {}
+
+            @Override
+            public void malformed(WireException malformed) {}
+
+            @Override
+            public void sent() {}
+
+            @Override
+            public boolean isIdle() {
+                return true;
+            }
+        };
     }
 
     @Override
