@@ -3,6 +3,7 @@
 import re
 import secrets
 import time
+from functools import partial
 from urllib.parse import urlencode
 
 from application import NEW_TEXT, PASSWORD, USER
@@ -63,6 +64,13 @@ def expect_hit(page):
     return response
 
 
+def expect_unchecked(page):
+    """Fails if the node picked this request to check its copy, because the response then comes from the origin."""
+    response = anonymous_visitor().get(page).expect()
+    expect("detail=checked" not in response.headers["Cache-Status"], f"the node is still checking {response}")
+    return response
+
+
 def fill_cache(pages):
     return eventually(lambda: [expect_hit(page) for page in pages], seconds=30)
 
@@ -97,11 +105,15 @@ class Checks:
         return f"{ratio:.0%}"
 
     def explain_matches_responses(self):
-        for page in self.application.public_pages:
-            fill_cache([page])
+        def expect_cached(page):
             report = self._explain(page)
             expect(report["verdict"] == "cached", f"{page} is a hit, but explain says: {report['text']}")
             expect("Vary" not in report["change"]["line"], f"explain advises changing the Vary header of {page}")
+
+        for page in self.application.public_pages:
+            fill_cache([page])
+            # Hits reach the history up to a second late, so the editor's misses may still outnumber them.
+            eventually(partial(expect_cached, page), seconds=5)
         login = self.application.login_page
         expect(not any(anonymous_visitor().get(login).expect().is_hit for _ in range(3)), f"{login} is a hit")
         report = self._explain(login)
@@ -113,7 +125,7 @@ class Checks:
         [before] = self._refill_cache([page])
 
         def expect_copy(may_expire):
-            after = anonymous_visitor().get(page).expect()
+            after = eventually(partial(expect_unchecked, page), seconds=10)
             is_same_copy = after.is_hit and after.headers["Date"] == before.headers["Date"]
             has_expired = "fwd=stale" in after.headers["Cache-Status"]
             expect(is_same_copy or (may_expire and has_expired), f"a stranger removed {after} from the cache")

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Hits are already counted elsewhere, so they are added in batches a few times per second
  * ({@link #addHits}) to keep the hit path fast. All other requests are added when their response
  * starts. As a result, a hit may appear up to a quarter of a second late relative to other
- * requests.
+ * requests, or up to a second late on a lone node that had no recent hits.
  *
  * <p>Keys are stored as hashes in small buckets. When a bucket is full, a new key replaces the
  * least frequently requested key. Each entry uses at most about 3 KB.
