@@ -83,7 +83,8 @@ class ClusterConfigSlowIT {
 
     private static void fixesWhatAnotherNodeHasSeen(
             NeurodCluster cluster, NeurodProcess visited, NeurodProcess asked) throws Exception {
-        String head = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
+        String head =
+                "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Type: text/html\r\n";
         try (FakeOrigin shop =
                 FakeOrigin.start(FakeOrigin.always(head + "Content-Length: 0\r\n\r\n"))) {
             String file = "listen: []\nsites:\n  \"*\": " + shop.address() + " # the shop\n";
@@ -92,7 +93,7 @@ class ClusterConfigSlowIT {
                     () ->
                             assertDoesNotThrow(() -> {
                                 for (int i = 0; i < 30; i++) {
-                                    page(visited, "/offers?fbclid=" + System.nanoTime());
+                                    viewInBrowser(visited, "/offers?fbclid=" + System.nanoTime());
                                 }
                                 return text(asked, "/admin/traffic")
                                         .contains("ignore-query+=fbclid");
@@ -236,6 +237,12 @@ class ClusterConfigSlowIT {
         HttpResponse<byte[]> response = node.get(path);
         assertEquals(200, response.statusCode());
         return new String(response.body(), UTF_8);
+    }
+
+    /** Requests a page as a person would, because the advice ignores requests from programs. */
+    private static void viewInBrowser(NeurodProcess node, String path) throws Exception {
+        String[] fields = {"Accept", "text/html", "User-Agent", "Mozilla/5.0"};
+        assertEquals(200, node.send("GET", path, new byte[0], fields).statusCode());
     }
 
     private static String text(NeurodProcess node, String path) throws Exception {
