@@ -71,13 +71,13 @@ export class NodeClient {
 
     /**
      * Waits until the node's events report a hit. Until then /ui/ may show the getting-started
-     * screen.
+     * screen. A node that nobody watches reports only every ten seconds. The timeout is explicit,
+     * because Playwright's global setup ignores the configured one and would wait only five.
      */
     async awaitReportedHit() {
         const reports = () => this.journal(`types=stats&node=${this.id}`);
-        await expect
-            .poll(async () => (await reports()).at(-1).stats?.outcomes.hit ?? 0)
-            .toBeGreaterThan(0);
+        const hits = async () => (await reports()).at(-1).stats?.outcomes.hit ?? 0;
+        await expect.poll(hits, { timeout: 60_000 }).toBeGreaterThan(0);
     }
 
     async createToken(scope) {
