@@ -14,8 +14,7 @@ import io.neurocache.edge.cache.fill.HintLearner;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.fill.StaleRules;
-import io.neurocache.edge.cache.forms.FormChecker;
-import io.neurocache.edge.cache.marks.MarkChecker;
+import io.neurocache.edge.cache.inspection.PageInspector;
 import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.BuildWatcher;
@@ -70,9 +69,9 @@ import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.ErrorBarrier;
-import io.neurocache.edge.model.insight.FormProblems;
 import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.model.insight.OriginSample;
+import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RefusedPurges;
 import io.neurocache.edge.model.insight.RequestHistory;
@@ -138,7 +137,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
-    private final FormProblems formProblems;
+    private final PageProblems pageProblems;
     private final Invalidator invalidator;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
@@ -223,7 +222,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         context,
                         new DirectoryClient(outside.origins(), environment),
                         outside.peers());
-        formProblems = new FormProblems(clock::nanoTime);
+        pageProblems = new PageProblems(clock::nanoTime);
         store.limitCopies(upstreams::isOwnedByPeer);
 
         compressor = new Compressor(context, objects);
@@ -238,9 +237,13 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
         Path marksFile = Path.of(storage.slab().home() + ".marks");
-        upstreams.wrapOriginCalls(
-                new MarkChecker(context.clock(), marksFile, inspections)
-                        .around(new FormChecker(formProblems)));
+        upstreams.wrapCalls(
+                new PageInspector(
+                        context.clock(),
+                        pageProblems,
+                        key -> store.slab().keyHash(CacheKey.bytes(key)),
+                        marksFile,
+                        inspections));
 
         var stored = new StoredResponses(store, objects.variants());
         auditor = new Auditor(context, stored, upstreams, inspections);
@@ -407,7 +410,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
         learnedCookies().configure(next);
-        var local = new LocalState(traffic::series, learnedCookies());
+        var local =
+                new LocalState(traffic::series, learnedCookies(), pageProblems::passesTokenPages);
         Routes previous =
                 routes.getAndSet(
                         next.equals(Routes.PENDING)
@@ -421,7 +425,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         history.forget(host -> previous.revision(host) != next.revision(host));
         refusedPurges.clear();
         originRefusals.clear();
-        formProblems.clear();
+        pageProblems.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);
         contents.routesReplaced();
@@ -565,9 +569,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return originRefusals.recent();
     }
 
-    /** Returns the problems that forms cause on sites with {@code sharing: guest-pages}. */
-    public List<FormProblems.Problem> formProblems() {
-        return formProblems.current();
+    /** Returns the problems that the node has found in the pages that it has read. */
+    public List<PageProblems.Problem> pageProblems() {
+        return pageProblems.current();
     }
 
     /** Returns the purge requests that were recently refused under the current routes. */

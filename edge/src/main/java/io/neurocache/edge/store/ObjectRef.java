@@ -5,6 +5,7 @@ import io.neurocache.base.staleness.ChangeHistory;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.slab.SlabWriter;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A counted reference to a response in the slab, the memory-mapped cache file. While the reference
@@ -108,6 +109,14 @@ public final class ObjectRef implements Acquired, AutoCloseable {
      */
     public void copyBody(ResponseStore.ByteSink sink) throws IOException {
         store.copyBody(handle(), sink);
+    }
+
+    /**
+     * Returns a copy of at most the first {@code maxBytes} of the body, or null if they are not in
+     * memory. This method never blocks.
+     */
+    public byte @Nullable [] startOfBodyIfLoaded(int maxBytes) {
+        return store.startOfBodyIfLoaded(handle(), maxBytes);
     }
 
     /** Returns the cache key under which the response is stored. */

@@ -437,6 +437,21 @@ public final class ResponseStore implements AutoCloseable {
         }
     }
 
+    /** See {@link ObjectRef#startOfBodyIfLoaded}. */
+    byte @Nullable [] startOfBodyIfLoaded(long handle, int maxBytes) {
+        byte[] start = new byte[(int) Math.min(maxBytes, bodyLength(handle))];
+        for (int i = 0, at = 0; at < start.length; i++) {
+            long offset = slab.extentOffset(handle, i);
+            int length = Math.min(start.length - at, slab.extentLength(handle, i));
+            if (slab.isLost(offset) || !slab.isLoaded(offset, length)) {
+                return null;
+            }
+            slab.buffer(offset, length).get(start, at, length);
+            at += length;
+        }
+        return start;
+    }
+
     /**
      * Like {@link SlabWriter#buffer}, but returns a buffer that keeps the object alive until the
      * buffer is released.

@@ -16,6 +16,7 @@ import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.monitoring.health.UnfitPages;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -251,6 +252,15 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
             case NO_LIFETIME ->
                     new Advice("The origin does not specify a lifetime", addLifetime(preset), null);
             case FORM -> new Advice("Pages have a form that may need a session", FOR_FORMS);
+            case RANDOM_VALUE ->
+                    new Advice(
+                            "Pages have " + UnfitPages.randomValue(name), acceptValue(name), null);
+            case CSRF_TOKEN ->
+                    new Advice(
+                            "Pages with a CSRF token pass through for an hour, because guests'"
+                                    + " writes were rejected",
+                            UnfitPages.FOR_CSRF_TOKEN);
+            case INCOMPLETE -> new Advice("Pages end without </html>", UnfitPages.FOR_INCOMPLETE);
             case NODE_REFUSED ->
                     new Advice(
                             "The origin refuses the node's own request",
@@ -300,6 +310,15 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                                 + " query parameter makes every URL new without changing the page,"
                                 + " add it to ignore-query.");
         };
+    }
+
+    /** This advice is not a {@link Fix}, because one click must not be able to share a session. */
+    private Change acceptValue(String textBefore) {
+        String command =
+                site == null ? "" : UnfitPages.commandToAccept(site.hosts().getFirst(), textBefore);
+        return command.isEmpty()
+                ? Change.of(UnfitPages.FOR_RANDOM_VALUE)
+                : new Change(UnfitPages.FOR_RANDOM_VALUE, command, Target.SHELL);
     }
 
     private static String cookies(String names) {

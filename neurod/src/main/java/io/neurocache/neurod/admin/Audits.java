@@ -2,13 +2,16 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.AuditLog.Result;
+import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.neurod.common.http.NodeReplies;
+import io.neurocache.neurod.monitoring.health.UnfitPages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,11 +29,13 @@ import java.util.stream.Stream;
  *
  * @param personalized the pages that the node knows to differ between visitors
  * @param observed the sites that the node is observing
+ * @param withRandomValue for each site, the latest page that had a value that may be a session
  */
 record Audits(
         Map<String, AuditLog.Report> sites,
         List<PersonalizedPage> personalized,
-        Set<String> observed) {
+        Set<String> observed,
+        List<PageProblems.Unfit> withRandomValue) {
     /** Returns the results of the local node. */
     static Audits of(EdgeCore edge) {
         return new Audits(
@@ -40,7 +45,12 @@ record Audits(
                         .map(Routes.Listed::route)
                         .filter(Route::isObserved)
                         .map(Route::site)
-                        .collect(Collectors.toCollection(TreeSet::new)));
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                edge.pageProblems().stream()
+                        .filter(PageProblems.Unfit.class::isInstance)
+                        .map(PageProblems.Unfit.class::cast)
+                        .filter(page -> page.reason() == Reason.RANDOM_VALUE)
+                        .toList());
     }
 
     /** Combines the replies of a cluster's nodes into a report for each of the given sites. */
@@ -78,6 +88,11 @@ record Audits(
         if (isObserving && unjudged > 0) {
             summary.add(unjudged(unjudged, sum));
         }
+        nodes.stream()
+                .flatMap(node -> node.withRandomValue.stream())
+                .filter(page -> isObserving && page.site().equals(site))
+                .findFirst()
+                .ifPresent(page -> summary.add(randomValue(page)));
         if (!isComplete) {
             summary.add("The report is incomplete, because some nodes did not reply.");
         }
@@ -106,6 +121,11 @@ record Audits(
                 load(sum.saved()),
                 summary,
                 groups(pages, isObserving));
+    }
+
+    private static String randomValue(PageProblems.Unfit page) {
+        return "Warning: %s has %s. The value may be a session, so pages like this one would not be cached. Run neuroctl status for advice."
+                .formatted(page.url(), UnfitPages.randomValue(page.textBefore()));
     }
 
     private static AdminReply.AuditedLoad load(AuditLog.Load load) {

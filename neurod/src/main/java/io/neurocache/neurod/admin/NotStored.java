@@ -5,6 +5,7 @@ import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.AccessRules;
 import io.neurocache.edge.model.config.Route;
@@ -20,6 +21,7 @@ import io.neurocache.neurod.admin.Diagnosis.Decider;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.admin.Diagnosis.Verdict;
 import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.monitoring.health.UnfitPages;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -125,12 +127,25 @@ final class NotStored {
                     AUTHORIZATION,
                     SIGNED_IN,
                     FIRST_VISIT,
+                    UNCONFIRMED,
                     TOKEN,
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, ON_PEER, NOT_ADMITTED ->
                     Decider.CACHE;
-            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED, DEGRADED, UNMARKED, FORM ->
+            case INTERIM,
+                    PARTIAL,
+                    ONE_REQUEST,
+                    STATUS,
+                    NODE_REFUSED,
+                    DEGRADED,
+                    INCOMPLETE,
+                    UNMARKED,
+                    UNLIKE_VISITORS,
+                    RANDOM_VALUE,
+                    FORM,
+                    CSRF_TOKEN,
+                    REDIRECT_LOOP ->
                     Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
@@ -210,9 +225,20 @@ final class NotStored {
             case UNMARKED ->
                     "The node's own request got a page without the application's marks, which"
                             + " probably comes from a firewall.";
-            case FORM ->
-                    "The page has a form or a link that may need the visitor's session, or it was"
-                            + " too large or too slow to be searched for one.";
+            case UNCONFIRMED ->
+                    "The node stores only what it has seen a visitor get. A crawler or a HEAD"
+                            + " request does not count, because it may get something else.";
+            case UNLIKE_VISITORS ->
+                    "The node's own request keeps getting something other than what visitors get,"
+                            + " such as a firewall's challenge or a placeholder.";
+            case INCOMPLETE -> "The page ends without </html>, so it has probably been cut off.";
+            case RANDOM_VALUE -> "The page has " + UnfitPages.randomValue(textBefore(report)) + ".";
+            case FORM -> "The page has a form or a link that may need the visitor's session.";
+            case CSRF_TOKEN ->
+                    "The page has a CSRF token. Such pages pass through for an hour, because the"
+                            + " application has rejected the writes of guests who got them from the"
+                            + " cache.";
+            case REDIRECT_LOOP -> "The response redirects to a URL that has the same cache key.";
             case DEGRADED -> "Ghost left out parts of the page, because its database was too slow.";
             case TOO_LARGE -> "The response exceeds the cache's maximum object size.";
             case NO_ROOM -> "The cache had no space for the response.";
@@ -286,10 +312,20 @@ final class NotStored {
                             report,
                             "This is correct for a personal or single-use link. Otherwise, have the"
                                     + " origin specify a lifetime:");
-            case UNMARKED ->
+            case UNCONFIRMED ->
+                    Change.of("Open the page in a browser, and the node will try to store it.");
+            case UNMARKED, UNLIKE_VISITORS ->
                     Change.of(
-                            "Let the firewall admit the node's own requests, which come from"
-                                    + " 192.88.99.1.");
+                            "Have the origin treat the node's own requests like a visitor's. They"
+                                + " come from 192.88.99.1, have the user agent NeuroCache, and have"
+                                + " no Referer.");
+            case INCOMPLETE -> Change.of(UnfitPages.FOR_INCOMPLETE);
+            case RANDOM_VALUE ->
+                    Advisor.forUrl(report)
+                            .advise(new Obstacle(Obstacle.Kind.RANDOM_VALUE, textBefore(report)))
+                            .change();
+            case CSRF_TOKEN -> Change.of(UnfitPages.FOR_CSRF_TOKEN);
+            case REDIRECT_LOOP -> Change.of(UnfitPages.FOR_REDIRECT_LOOP);
             case FORM -> Change.of(Advisor.FOR_FORMS);
             case DEGRADED -> Change.of("Check Ghost's log for slow queries.");
             case NOT_REUSABLE -> withLifetime(report, status);
@@ -336,6 +372,10 @@ final class NotStored {
     private static Fields lastHeaders(UrlReport report) {
         OriginResponse response = report.history().response();
         return response == null ? Fields.EMPTY : response.fields();
+    }
+
+    private static String textBefore(UrlReport report) {
+        return Label.in(lastHeaders(report)).textBefore();
     }
 
     private static Change enableCache(UrlReport report) {

@@ -25,7 +25,7 @@ class AuditsTest {
     void aReportWithFewSavingsSaysThatUncacheablePagesAreNotChecked() {
         var log = new AuditLog();
         log.observed("*", new AuditLog.Load(10, 0, 0), new AuditLog.Load(3, 0, 0));
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .anyMatch(line -> line.startsWith("Uncacheable pages are not checked."));
     }
@@ -34,7 +34,7 @@ class AuditsTest {
     void aRequestThatBeganBeforeAResetDoesNotBreakTheReport() {
         var log = new AuditLog();
         log.observed("*", AuditLog.Load.NONE, new AuditLog.Load(1, 100, 0));
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .contains("So far, caching would not have saved any requests.");
     }
@@ -48,8 +48,8 @@ class AuditsTest {
             String observedByOther, String count, String title) {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.PERSONALIZED, 1);
-        var observing = new Audits(log.reports(), List.of(), Set.of("*"));
-        var other = new Audits(Map.of(), List.of(), Set.of(observedByOther));
+        var observing = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
+        var other = new Audits(Map.of(), List.of(), Set.of(observedByOther), List.of());
         assertThat(Audits.report("*", List.of(observing, other)).lines(10))
                 .anyMatch(line -> line.endsWith(count))
                 .anyMatch(line -> line.endsWith(title));
@@ -59,7 +59,7 @@ class AuditsTest {
     void aTrialThatJudgedEveryPageDoesNotMentionUnjudgedPages() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.SAME, 5);
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .noneMatch(line -> line.contains("could not be judged"));
     }
@@ -68,7 +68,7 @@ class AuditsTest {
     void aCleanSampleIsNotPresentedAsProof() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.SAME, 500);
-        var node = new Audits(log.reports(), List.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of(), List.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .anyMatch(line -> line.contains("do not rule out personalized pages"));
     }
@@ -80,7 +80,7 @@ class AuditsTest {
         for (int i = 0; i < pages; i++) {
             log.checked("*", "https://example.com/" + i, AuditLog.Result.PERSONALIZED, 1);
         }
-        var node = new Audits(log.reports(), List.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of(), List.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .filteredOn(line -> line.startsWith("Too many pages"))
                 .hasSize(isIncomplete ? 1 : 0);
@@ -90,7 +90,7 @@ class AuditsTest {
     void theAdviceForPagesThatAlwaysDifferWarnsAboutForms() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/login", AuditLog.Result.VOLATILE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
         assertThat(Audits.report("*", List.of(node)).lines(10))
                 .anyMatch(line -> line.contains("CSRF token"));
     }
@@ -100,7 +100,7 @@ class AuditsTest {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.VOLATILE, 5);
         log.checked("*", "https://example.com/", AuditLog.Result.INCONCLUSIVE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
         assertThat(Audits.report("*", List.of(node, node)).lines(10))
                 .containsSubsequence(
                         "Of 12 responses checked against the origin, 0 would have been wrong and 2"
@@ -117,7 +117,7 @@ class AuditsTest {
         log.checked("*", "https://example.com/nonce", AuditLog.Result.VOLATILE, 5);
         log.checked("*", "https://example.com/random", AuditLog.Result.INCONCLUSIVE, 5);
         log.checked("*", "https://example.com/price", AuditLog.Result.OUTDATED, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of(), List.of());
         assertThat(Audits.report("*", List.of(node)).lines(10))
                 .contains("Pages that were outdated:", "  https://example.com/price (1 response)")
                 .noneMatch(line -> line.matches(".*(/nonce|/random|cacheable page).*"));
@@ -129,7 +129,7 @@ class AuditsTest {
         log.visited("*", "https://example.com/once");
         log.visited("*", "https://example.com/staff");
         log.checked("*", "https://example.com/staff", AuditLog.Result.REFUSED, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), List.of());
         assertThat(Audits.report("*", List.of(node)).lines(10))
                 .containsSubsequence(
                         "1 cacheable page could not be judged, including 1 page with too few"

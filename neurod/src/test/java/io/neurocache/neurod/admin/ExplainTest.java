@@ -55,12 +55,20 @@ class ExplainTest {
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
 
     /**
-     * Reasons that AuditTest, PeerCopiesSimulationTest, RecognizedSharingTest and the other tests
-     * of this class produce.
+     * Reasons that AuditTest, PeerCopiesSimulationTest, RecognizedSharingTest, UnfitPagesTest and
+     * the other tests of this class produce.
      */
     private static final Set<String> ELSEWHERE =
             Set.of(
                     "checked",
+                    "incomplete",
+                    "unmarked",
+                    "unconfirmed",
+                    "unlike-visitors",
+                    "random-value",
+                    "form",
+                    "csrf-token",
+                    "redirect-loop",
                     "node-refused",
                     "no-room",
                     "observed",
@@ -164,12 +172,6 @@ class ExplainTest {
                             "X-Ghost-Degraded-Render",
                             "200\r\nX-Ghost-Degraded-Render: 1\r\n" + FRESH,
                             ""),
-                    Case.of(
-                            "unmarked",
-                            "NeuroCache-Unmarked",
-                            "200\r\nNeuroCache-Unmarked: ?1\r\n" + FRESH,
-                            ""),
-                    Case.of("form", "", "200\r\nNeuroCache-Form: ?1\r\n" + FRESH, ""),
                     Case.of("status", "", "302\r\nLocation: /", ""),
                     Case.of(
                             "set-cookie",

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.insight.FormProblems;
+import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
@@ -32,12 +32,14 @@ class GenericPresetTest {
     private static final String PRIVATE = "Cache-Control: max-age=0, private, must-revalidate";
     private static final String PAGE = FakeOrigin.lines(HTML, PRIVATE, COOKIE);
     private static final String FORM = "<form method=post action=/subscribe><input name=a></form>";
+    private static final String FOR_NODE = "Everyone gets this article, and so does the node";
+    private static final String FOR_VISITOR = "Everyone gets this article, and so does the visitor";
     private static final String[] MEMBER = {"Cookie", "app=member"};
 
     @TempDir Path folder;
 
-    private volatile String toNode = response(200, PAGE, "node");
-    private volatile String toVisitor = response(200, PAGE, "visitor");
+    private volatile String toNode = response(200, PAGE, FOR_NODE);
+    private volatile String toVisitor = response(200, PAGE, FOR_VISITOR);
     private volatile int writeStatus = 200;
 
     /** How long the origin pauses where a response has a tilde. */
@@ -112,20 +114,20 @@ class GenericPresetTest {
                 "Cache-Control: s-maxage=31536000\r\nX-Nextjs-Cache: HIT"
             })
     void guestsShareTheNodesPageForAMinuteWithoutItsCookie(String headers) throws IOException {
-        toNode = response(200, FakeOrigin.lines(HTML, headers), "node");
-        toVisitor = response(200, FakeOrigin.lines(HTML, headers), "visitor");
+        toNode = response(200, FakeOrigin.lines(HTML, headers), FOR_NODE);
+        toVisitor = response(200, FakeOrigin.lines(HTML, headers), FOR_VISITOR);
         var first = rig.get("/p").headers();
         assertThat(first.allValues("Set-Cookie")).hasSize(headers.contains(COOKIE) ? 1 : 0);
         for (int i = 0; i < 2; i++) {
             var later = rig.get("/p", "Cookie", "_ga=1");
-            assertThat(later.body()).isEqualTo("node");
+            assertThat(later.body()).isEqualTo(FOR_NODE);
             assertThat(later.headers().allValues("Set-Cookie")).isEmpty();
             assertThat(later.headers().allValues("Cache-Control"))
                     .isEqualTo(first.allValues("Cache-Control"));
         }
         assertThat(senders).containsExactly("visitor", "node");
-        assertThat(rig.get("/p", MEMBER).body()).isEqualTo("visitor");
-        assertThat(rig.get("/p", "Authorization", "Bearer 1").body()).isEqualTo("visitor");
+        assertThat(rig.get("/p", MEMBER).body()).isEqualTo(FOR_VISITOR);
+        assertThat(rig.get("/p", "Authorization", "Bearer 1").body()).isEqualTo(FOR_VISITOR);
 
         rig.pass(Duration.ofSeconds(61));
         assertThat(status("/p")).contains("fwd=stale", "stored");
@@ -134,7 +136,7 @@ class GenericPresetTest {
     @ParameterizedTest
     @CsvSource({
         "/p, 200, Content-Type: application/json",
-        "/p, 200, 'Content-Type: text/csv\r\nNeuroCache-Form: ?0'",
+        "/p, 200, 'Content-Type: text/csv\r\nNeuroCache-Inspection: guest-page'",
         "/p, 200, 'Content-Type: text/html\r\nCDN-Cache-Control: no-store'",
         "/p, 200, 'Content-Type: text/html\r\nContent-Encoding: br'",
         "/p, 301, Content-Type: text/html",
@@ -153,7 +155,7 @@ class GenericPresetTest {
         rig.edge().activate(site("default-ttl: 10m"));
         rig.visitTwice("/p");
         rig.pass(Duration.ofMinutes(9));
-        assertThat(rig.get("/p").body()).isEqualTo("node");
+        assertThat(rig.get("/p").body()).isEqualTo(FOR_NODE);
         assertThat(senders).containsExactly("visitor", "node");
     }
 
@@ -172,7 +174,7 @@ class GenericPresetTest {
         rig.visitTwice("/p");
         rig.pass(Duration.ofMinutes(5));
         answer(500, HTML, "error");
-        assertThat(rig.get("/p").body()).isEqualTo("node");
+        assertThat(rig.get("/p").body()).isEqualTo(FOR_NODE);
         assertThat(rig.get("/p", MEMBER).body()).isEqualTo("error");
     }
 
@@ -289,17 +291,17 @@ class GenericPresetTest {
     void aFormOnEveryPageIsReportedUntilItIsIgnored() throws Exception {
         answer(200, PAGE, FORM);
         for (int page = 0; page < 5; page++) {
-            assertThat(rig.edge().formProblems()).isEmpty();
+            assertThat(rig.edge().pageProblems()).isEmpty();
             rig.get("/p" + page);
         }
-        assertThat(rig.edge().formProblems())
-                .containsExactly(new FormProblems.FormsEverywhere("*", "/subscribe"));
+        assertThat(rig.edge().pageProblems())
+                .containsExactly(new PageProblems.FormsEverywhere("*", "/subscribe"));
 
         rig.edge().activate(site("ignore-forms: /subscribe"));
         rig.pass(Duration.ofSeconds(1));
         rig.visitTwice("/p0");
         assertThat(status("/p0")).contains("hit");
-        assertThat(rig.edge().formProblems()).isEmpty();
+        assertThat(rig.edge().pageProblems()).isEmpty();
         answer(200, PAGE, FORM + "<form method=post>");
         assertVisitorsGetTheirCookie("/contact");
     }
@@ -313,13 +315,13 @@ class GenericPresetTest {
         rig.send("POST", "/vote", "");
         rig.send("POST", "/vote", "", "Referer", "http://localhost/contact");
         rig.send("POST", "/vote", "", "Referer", "http://localhost/poll", "Cookie", "app=1");
-        assertThat(rig.edge().formProblems()).isEmpty();
+        assertThat(rig.edge().pageProblems()).isEmpty();
 
         rig.send("POST", "/vote", "", "Referer", "http://localhost/poll?utm_source=a");
-        assertThat(rig.edge().formProblems())
-                .containsExactly(new FormProblems.WriteRejected("*", "/poll", 419));
+        assertThat(rig.edge().pageProblems())
+                .containsExactly(new PageProblems.WriteRejected("*", "/poll", 419));
         rig.pass(Duration.ofMinutes(61));
-        assertThat(rig.edge().formProblems()).isEmpty();
+        assertThat(rig.edge().pageProblems()).isEmpty();
     }
 
     @Test
@@ -327,7 +329,7 @@ class GenericPresetTest {
         rig.edge().activate(site("observe: on"));
         for (int i = 0; i < 4; i++) {
             var page = rig.get("/p");
-            assertThat(page.body()).isEqualTo("visitor");
+            assertThat(page.body()).isEqualTo(FOR_VISITOR);
             assertThat(page.headers().allValues("Set-Cookie")).hasSize(1);
         }
     }

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OwnRequestsTest {
     private static final String OLD = "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT";
     private static final String PAGE = "Content-Type: text/html\r\n" + OLD;
+    private static final String ARTICLE = "Everyone gets this article, followed by: ";
     private static final String STYLE = "Content-Type: text/css\r\n" + OLD;
     private static final String STATED = "Cache-Control: max-age=60";
     private static final String[] SIGNED_IN = {"Cookie", "session=1"};
@@ -88,7 +89,9 @@ class OwnRequestsTest {
         return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
-    private static String response(int status, String headers, String body) {
+    /** Puts the same text into every page, because the node stores no page unlike its visitors'. */
+    private static String response(int status, String headers, String text) {
+        String body = headers.contains("html") && !text.isEmpty() ? ARTICLE + text : text;
         return FakeOrigin.lines(
                 "HTTP/1.1 " + status + " X", headers, "Content-Length: " + body.length(), "", body);
     }
@@ -102,7 +105,7 @@ class OwnRequestsTest {
     private String visit(int times, String path, String... headers) throws IOException {
         StringJoiner bodies = new StringJoiner(" ");
         for (int i = 0; i < times; i++) {
-            bodies.add(rig.get(path, headers).body());
+            bodies.add(rig.get(path, headers).body().replace(ARTICLE, ""));
         }
         return bodies.toString();
     }
@@ -122,7 +125,7 @@ class OwnRequestsTest {
         delay = Duration.ZERO;
         rig.send("POST", "/p", "");
         toVisitor = toNode;
-        assertThat(waiting.get().body()).isEqualTo("node");
+        assertThat(waiting.get().body()).endsWith("node");
     }
 
     @Test
@@ -176,7 +179,7 @@ class OwnRequestsTest {
 
     @Test
     void aForwardedRangeIsReportedAsAFirstVisit() throws IOException {
-        toVisitor = response(206, PAGE + "\r\nContent-Range: bytes 2-3/4", "de");
+        toVisitor = response(206, STYLE + "\r\nContent-Range: bytes 2-3/4", "de");
         assertThat(EdgeRig.status(rig.get("/p", "Range", "bytes=-2")))
                 .endsWith("detail=first-visit");
     }
@@ -291,12 +294,14 @@ class OwnRequestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {PAGE, "Cache-Control: no-store"})
-    void aSignedInVisitorDoesNotGetTheLoginFormThatTheNodeGot(String headers) throws IOException {
+    @CsvSource({"'" + PAGE + "', 2", "Cache-Control: no-store, 1"})
+    void aSignedInVisitorDoesNotGetTheLoginFormThatTheNodeGot(String headers, int attempts)
+            throws IOException {
         answer(200, STYLE);
         toNode = response(200, headers, "form");
-        assertThat(visit(3, "/a.css", SIGNED_IN)).isEqualTo("visitor visitor visitor");
-        assertThat(senders).containsExactly("visitor", "node", "visitor", "visitor");
+        assertThat(visit(5, "/a.css", SIGNED_IN)).doesNotContain("form");
+        // A cacheable page might be an edit, until it has differed from a visitor's response again.
+        assertThat(senders).filteredOn("node"::equals).hasSize(attempts);
     }
 
     @ParameterizedTest

@@ -55,7 +55,10 @@ class PresetPoisoningTest {
             return;
         }
         boolean wantsHtml = String.valueOf(request.field("Accept")).contains("text/html");
-        String body = "text ".repeat(100) + "back=" + Objects.toString(request.field(echoed), "");
+        String body =
+                "Every visitor reads the same long article on this page. ".repeat(10)
+                        + "back="
+                        + Objects.toString(request.field(echoed), "");
         with.send(
                 FakeOrigin.lines(
                         "HTTP/1.1 "

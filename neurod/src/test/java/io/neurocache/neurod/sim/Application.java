@@ -54,6 +54,15 @@ final class Application {
     /** A form that needs its session. It follows the marks in a body. */
     static final String FORM = "<form method=post><input type=hidden value=1>";
 
+    /** The start of a page that has been cut off. It follows the marks, as do the next two. */
+    static final String CUT_OFF = "<html><title>Article</title><p>Text of the article";
+
+    /** A page that only the nodes get, with the same headers as the real one. */
+    static final String CHALLENGE = "<html><title>One moment</title>Are you a robot?</html>";
+
+    /** The text before a session that a page has in its body. */
+    static final String SESSION = "<a data-session=";
+
     private static final List<String> CREDENTIALS =
             List.of("Cookie", "Authorization", "X-Session-Token");
 
@@ -90,6 +99,9 @@ final class Application {
     private final Map<Source, Integer> marks = new HashMap<>();
     private final Map<Integer, Integer> responsesByPage = new HashMap<>();
     private int serial;
+
+    /** Whether a fatal error currently ends every page early. */
+    private boolean isBroken;
 
     /**
      * Whether the application runs behind the generic preset. Its pages then start a session unless
@@ -187,6 +199,21 @@ final class Application {
                 status, wordOf(mark) + (hasSessions ? FORM : ""), /* isChunked= */ false, fields);
     }
 
+    /** Returns a challenge that looks as cacheable as the page or file that it stands in for. */
+    Origin.Response challenge(Page page, RequestHead request) {
+        String mark = markOf(page, request, page.caching().forbidsSharing());
+        Fields.Builder fields =
+                headersOf(page)
+                        .set("Content-Type", "text/html")
+                        .add(MARK, mark)
+                        .add(SERIAL, String.valueOf(++serial));
+        return response(200, wordOf(mark).repeat(2) + CHALLENGE, /* isChunked= */ false, fields);
+    }
+
+    void setBroken(boolean isNowBroken) {
+        isBroken = isNowBroken;
+    }
+
     Origin.Response respond(Page page, RequestHead request) {
         responsesByPage.merge(page.number(), 1, Integer::sum);
         Fields asked = request.fields();
@@ -216,9 +243,32 @@ final class Application {
                 ? film(request, word, fields)
                 : response(
                         status,
-                        word.repeat(page.number() % 4 == 1 ? 300 : 2) + (hasForm(page) ? FORM : ""),
+                        word.repeat(page.number() % 4 == 1 ? 300 : 2) + markupOf(page),
                         page.number() % 3 == 2,
                         fields);
+    }
+
+    /** Returns what follows the marks in a body. */
+    private String markupOf(Page page) {
+        if (!page.form().type.equals("text/html")) {
+            return "";
+        }
+        if (isBroken && page.number() < PAGES) {
+            return CUT_OFF;
+        }
+        boolean namesSession =
+                startsSession(page)
+                        && page.number() < PAGES
+                        && (page.number() + page.version()) % 3 == 1;
+        return (namesSession ? SESSION + session(serial) + ">" : "")
+                + CUT_OFF
+                + "</html>"
+                + (hasForm(page) ? FORM : "");
+    }
+
+    /** Returns a session ID of 16 characters that is different for each number. */
+    static String session(int number) {
+        return "%016x".formatted(number * 0x9E3779B97F4A7C15L);
     }
 
     boolean hasSessions() {

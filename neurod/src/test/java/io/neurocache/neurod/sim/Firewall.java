@@ -46,15 +46,17 @@ final class Firewall {
     /** Counts a request, and returns the status with which it is refused, if it is. */
     OptionalInt inspect(RequestHead request) {
         String address = addressOf(request);
-        boolean isChallenged =
-                challengesNodes
-                        && String.valueOf(request.fields().first("User-Agent"))
-                                .contains("NeuroCache");
         boolean isRefused =
                 requestsByAddress.merge(address, 1, Integer::sum) > maxRequests
                         || banned.contains(address)
-                        || isChallenged;
+                        || challenges(request);
         return isRefused ? OptionalInt.of(refusal) : OptionalInt.empty();
+    }
+
+    /** Returns whether a request is refused because it is a node's own. */
+    boolean challenges(RequestHead request) {
+        return challengesNodes
+                && String.valueOf(request.fields().first("User-Agent")).contains("NeuroCache");
     }
 
     /** Notes the application's answer to a request. */

@@ -110,7 +110,20 @@ enum PrivacyBug implements SimulatedBug {
             "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
             ""),
     RANGE_REQUEST_IS_REPEATED(
-            155, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true");
+            155, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true"),
+
+    // The inspection of the answer to the node's own request
+    PAGE_THAT_IS_CUT_OFF_IS_STORED(
+            2, "edge/cache/inspection/BodyReader.java", "[isCutOff(text)]", "false"),
+    CHALLENGE_IS_STORED(
+            2, "edge/cache/inspection/Inspection.java", "[!isConfirmed(sample.render())]", "false"),
+    SESSION_IN_THE_PAGE_IS_STORED(
+            2, "edge/cache/inspection/Render.java", "&& [values == other.values]", "true") {
+        @Override
+        public void run(long candidate) {
+            NodeSimulation.liveWithGenericPreset(candidate, null);
+        }
+    };
 
     private final long seed;
     private final List<Place> places;

@@ -61,6 +61,7 @@ final class PrivacyRules {
     private final Set<String> failedForVisitors = new HashSet<>();
 
     private final Set<String> deliveredSerials = new HashSet<>();
+    private final Set<String> deliveredSessions = new HashSet<>();
 
     PrivacyRules(World world, Application application, boolean hasOperatorLifetime) {
         this.world = world;
@@ -215,6 +216,9 @@ final class PrivacyRules {
             if (rule != null) {
                 world.violated(rule, visit + " gets " + head + " from " + source);
             }
+            if (source.visit() == Application.NO_VISIT && body.endsWith(Application.CUT_OFF)) {
+                world.violated("NoPageThatIsCutOff", visit + " gets " + head + " from " + source);
+            }
             if (!fitsLanguage(visit, source)) {
                 world.violated("RightVariant", visit + " gets " + head + " from " + source);
             }
@@ -225,6 +229,13 @@ final class PrivacyRules {
         }
         if (head.fields().contains("Set-Cookie") && !isFirstToGet) {
             world.violated("PrivateStaysPrivate", visit + " shares the cookie of " + head);
+        }
+        if (body.endsWith(Application.CHALLENGE)) {
+            world.violated("NoChallengeForTheNode", visit + " gets " + head);
+        }
+        if (body.contains(Application.SESSION)
+                && !deliveredSessions.add(body.substring(marksEnd))) {
+            world.violated("SessionsAreNotShared", visit + " is the second to get " + head);
         }
         boolean isFirewallPage = "no-store".equals(head.fields().first("Cache-Control"));
         if (body.endsWith(Application.FORM)

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class SiteVisitors {
     private static final int STREAM = 1_010;
     private static final int VISIT_MILLIS = 25;
+
+    /** The application cuts its pages off in one of this many periods of the firewall. */
+    private static final int PERIODS_PER_ERROR = 5;
+
     private static final long BEYOND_LIFETIMES_MILLIS = 300_000;
 
     /**
@@ -92,6 +96,7 @@ final class SiteVisitors {
     private final List<Person> people;
     private final boolean hasOldPages;
     private int visits;
+    private int period;
 
     /**
      * Creates the visitors of a site whose settings depend on the seed.
@@ -156,10 +161,15 @@ final class SiteVisitors {
         Page page = application.page(Traffic.number(request.target()));
         rules.arrived(page, request);
         OptionalInt refusal = simulation.isCalm() ? OptionalInt.empty() : firewall.inspect(request);
-        Origin.Response response =
-                refusal.isPresent()
-                        ? application.refuse(page, request, refusal.getAsInt())
-                        : application.respond(page, request);
+        application.setBroken(!simulation.isCalm() && period % PERIODS_PER_ERROR == 2);
+        Origin.Response response;
+        if (refusal.isEmpty()) {
+            response = application.respond(page, request);
+        } else if (refusal.getAsInt() == 200 && firewall.challenges(request)) {
+            response = application.challenge(page, request);
+        } else {
+            response = application.refuse(page, request, refusal.getAsInt());
+        }
         firewall.answered(request, response.head().status());
         rules.answered(page, request, response.head());
         if (world.isTraced()) {
@@ -179,13 +189,18 @@ final class SiteVisitors {
     void start() {
         simulation.traffic().every(VISIT_MILLIS, this::visitBurst);
         simulation.traffic().every(200, this::visitNewPage);
-        simulation.traffic().every(700, firewall::beginPeriod);
+        simulation.traffic().every(700, this::beginPeriod);
         simulation
                 .traffic()
                 .every(500, () -> application.change(random.nextInt(Application.PAGES)));
         if (hasOldPages) {
             simulation.traffic().every(1_000, this::order);
         }
+    }
+
+    private void beginPeriod() {
+        period++;
+        firewall.beginPeriod();
     }
 
     private void order() {

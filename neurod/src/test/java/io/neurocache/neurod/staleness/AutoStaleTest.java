@@ -63,12 +63,13 @@ class AutoStaleTest {
                         if (latency.isPositive()) {
                             with.pause(latency);
                         }
+                        String page = "The text is " + body;
                         String head = "Content-Type: " + type + "\r\n" + headers + "\r\n";
                         with.send(
                                 headers.contains("ETag: " + request.field("If-None-Match"))
                                         ? "HTTP/1.1 304 Not Modified\r\n" + head + "\r\n"
                                         : "HTTP/1.1 %d Status\r\n%sTransfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n"
-                                                .formatted(status, head, body.length(), body));
+                                                .formatted(status, head, page.length(), page));
                     }));
 
     private VirtualEdge rig;

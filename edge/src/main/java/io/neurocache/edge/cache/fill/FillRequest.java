@@ -314,7 +314,15 @@ public record FillRequest(
         }
 
         return new FetchRequest(
-                key(), client.route(), path, toPeers, whole, origins, caller, /* isProbe= */ false);
+                key(),
+                client.route(),
+                path,
+                toPeers,
+                whole,
+                origins,
+                caller,
+                /* isProbe= */ false,
+                /* copy= */ null);
     }
 
     /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Of two concurrent writes, one may be lost.
  */
-final class HintTable {
+public final class HintTable {
     private static final int SLOTS = 1 << 17;
     private static final int WAYS = 4;
 
@@ -19,8 +19,11 @@ final class HintTable {
     /** The slots, which are allocated when the first entry is added. */
     private volatile @Nullable AtomicReferenceArray<@Nullable Entry> slots;
 
+    /** Creates an empty table. */
+    public HintTable() {}
+
     /** Sets the value for a well-mixed hash, until the given time on the monotonic clock. */
-    void put(long hash, Object value, long expiryNanos) {
+    public void put(long hash, Object value, long expiryNanos) {
         AtomicReferenceArray<@Nullable Entry> table = slots;
         if (table == null) {
             table = new AtomicReferenceArray<>(SLOTS);
@@ -39,7 +42,7 @@ final class HintTable {
     }
 
     /** Returns the value for a hash, or null if there is none or it has expired. */
-    @Nullable Object get(long hash, long nowNanos) {
+    public @Nullable Object get(long hash, long nowNanos) {
         AtomicReferenceArray<@Nullable Entry> table = slots;
         for (int way = 0; table != null && way < WAYS; way++) {
             Entry entry = table.get(slot(hash, way));
@@ -50,7 +53,8 @@ final class HintTable {
         return null;
     }
 
-    void remove(long hash) {
+    /** Removes the value for a hash, if there is one. */
+    public void remove(long hash) {
         AtomicReferenceArray<@Nullable Entry> table = slots;
         for (int way = 0; table != null && way < WAYS; way++) {
             Entry entry = table.get(slot(hash, way));

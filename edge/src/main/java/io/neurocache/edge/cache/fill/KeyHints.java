@@ -8,7 +8,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.GuestPages;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
@@ -69,6 +69,8 @@ public final class KeyHints {
                     Reason.STATUS,
                     Reason.TOKEN,
                     Reason.FORM,
+                    Reason.RANDOM_VALUE,
+                    Reason.CSRF_TOKEN,
                     Reason.SIGNED_IN,
                     Reason.AUTHORIZATION);
 
@@ -90,6 +92,7 @@ public final class KeyHints {
         /**
          * A request that replaced a visitor's got nothing that could be stored. The hint's value is
          * the {@link Refusal}, until a cacheable response to a visitor lets the node try again.
+         * Only its reason is kept after that.
          */
         REFUSED,
         /** A visitor's request has not confirmed the stored copy. */
@@ -117,10 +120,12 @@ public final class KeyHints {
      * @param isLasting whether the node also waits until a visitor has got a cacheable response
      * @param visit the {@linkplain Visitor#id ID} of the request that was replaced
      * @param answer what the origin did, or an empty string if the origin is not to blame
+     * @param reason what to tell the visitors whose responses are not stored because of this
      */
-    private record Refusal(long retryNanos, boolean isLasting, long visit, String answer) {
+    private record Refusal(
+            long retryNanos, boolean isLasting, long visit, String answer, Reason reason) {
         Refusal until(long nanos) {
-            return new Refusal(nanos, isLasting, visit, answer);
+            return new Refusal(nanos, isLasting, visit, answer, reason);
         }
     }
 
@@ -204,15 +209,21 @@ public final class KeyHints {
     }
 
     /**
-     * Returns whether the node's own request for a visitor's variant was refused, even if the node
-     * is about to try again.
+     * Returns why a visitor's response that looks cacheable is not in the cache. That is {@link
+     * Reason#FIRST_VISIT} unless the node's own request for the visitor's variant was refused, even
+     * if the node is about to try again.
      */
-    public boolean wasRefused(ClientRequest request) {
+    public Reason whyUnstored(ClientRequest request) {
         Route route = request.route();
         Outlook outlook = outlook(request.key());
-        return route != null
-                && outlook != null
-                && has(variant(request, route, outlook), Hint.REFUSED);
+        if (route == null || outlook == null) {
+            return Reason.FIRST_VISIT;
+        }
+        return switch (get(variant(request, route, outlook), Hint.REFUSED)) {
+            case Refusal refusal -> refusal.reason();
+            case Reason reason -> reason;
+            case null, default -> Reason.FIRST_VISIT;
+        };
     }
 
     /** Returns whether the node's own request with these headers has recently been refused. */
@@ -291,7 +302,7 @@ public final class KeyHints {
     private void allowRetry(String refused) {
         if (get(refused, Hint.REFUSED) instanceof Refusal refusal
                 && clock.nanoTime() - refusal.retryNanos() >= 0) {
-            put(refused, Hint.REFUSED, Hint.REFUSED, BRIEF);
+            put(refused, Hint.REFUSED, refusal.reason(), BRIEF);
         }
     }
 
@@ -333,8 +344,22 @@ public final class KeyHints {
         int status = response.status();
         // A rate limit needs time to recover, whereas an origin that fails should be spared soon.
         boolean isLasting = status == 429 || !StaleIfError.isServerTrouble(response);
-        String answer = status < 300 ? "a response that cannot be cached" : "status " + status;
-        refused(replacement, GuestPages.hasForm(response.fields()) ? "" : answer, isLasting);
+        Reason defect = Label.in(response.fields()).defect();
+        switch (defect) {
+            // The visitor's response confirms the change, after which the node may ask at once.
+            case UNCONFIRMED -> awaitVisitor(replacement, Duration.ZERO, "", Reason.FIRST_VISIT);
+            case INCOMPLETE -> awaitVisitor(replacement, AFTER_ERROR, "", defect);
+            case UNMARKED, UNLIKE_VISITORS ->
+                    awaitVisitor(
+                            replacement, AFTER_ERROR, "a response unlike its visitors'", defect);
+            case RANDOM_VALUE, CSRF_TOKEN, REDIRECT_LOOP ->
+                    awaitVisitor(replacement, pauseAfter(replacement), "", defect);
+            case null, default ->
+                    refused(
+                            replacement,
+                            status < 300 ? "a response that cannot be cached" : "status " + status,
+                            isLasting);
+        }
     }
 
     /** Records that the origin closed the connection instead of answering a replacement. */
@@ -357,16 +382,29 @@ public final class KeyHints {
     }
 
     private void refused(FillRequest replacement, String answer, boolean isLasting) {
-        String key = replacement.key();
-        // The refusal of a filtered request may be meant for one visitor; see settleFiltering.
-        Duration pause =
-                !isLasting ? AFTER_ERROR : replacement.own() == null ? Duration.ZERO : BRIEF;
+        Duration pause = isLasting ? pauseAfter(replacement) : AFTER_ERROR;
+        suspend(replacement, pause, isLasting, answer, Reason.NODE_REFUSED);
+    }
+
+    /** The refusal of a filtered request may be meant for one visitor; see settleFiltering. */
+    private static Duration pauseAfter(FillRequest replacement) {
+        return replacement.own() == null ? Duration.ZERO : BRIEF;
+    }
+
+    /** Stops replacing requests for a while, and until a visitor has got a cacheable response. */
+    private void awaitVisitor(FillRequest refused, Duration pause, String answer, Reason reason) {
+        suspend(refused, pause, /* isLasting= */ true, answer, reason);
+    }
+
+    private void suspend(
+            FillRequest refused, Duration pause, boolean isLasting, String answer, Reason reason) {
+        String key = refused.key();
         long retryNanos = clock.nanoTime() + pause.toNanos();
-        long visit = replacement.client().visitor().id();
+        long visit = refused.client().visitor().id();
         put(
-                replacement.own() == null ? key : variant(key, replacement.head().fields()),
+                refused.own() == null ? key : variant(key, refused.head().fields()),
                 Hint.REFUSED,
-                new Refusal(retryNanos, isLasting, visit, answer),
+                new Refusal(retryNanos, isLasting, visit, answer, reason),
                 OF_REFUSALS);
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.StaleCopy;
 import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * metadata is updated, and after certain errors the stale response may be served instead. An
  * instance holds a reference to the response until it is closed.
  */
-final class Validation implements AutoCloseable {
+final class Validation implements StaleCopy, AutoCloseable {
 
     private final SteadyClock clock;
     private final Cluster cluster;
@@ -96,8 +97,19 @@ final class Validation implements AutoCloseable {
         return refetch;
     }
 
-    ResponseHead stored() {
+    @Override
+    public ResponseHead stored() {
         return stale.head().response();
+    }
+
+    @Override
+    public long contentLength() {
+        return stale.contentLength();
+    }
+
+    @Override
+    public byte @Nullable [] startIfLoaded(int maxBytes) {
+        return isSliced() ? null : stale.startOfBodyIfLoaded(maxBytes);
     }
 
     boolean isSliced() {
@@ -110,13 +122,14 @@ final class Validation implements AutoCloseable {
      * outdated are left out, because the write may not have changed them.
      */
     FetchRequest withValidators(FetchRequest fetch) {
-        return fetch.withRequests(
-                toPeers ->
-                        CopyVersion.of(stored(), stale.bodyLength(), stale.checksum())
-                                .addTo(toPeers),
-                isOutdated
-                        ? fetch.toOrigin()
-                        : Conditional.validationRequest(fetch.toOrigin(), stored()));
+        return fetch.validating(this)
+                .withRequests(
+                        toPeers ->
+                                CopyVersion.of(stored(), stale.bodyLength(), stale.checksum())
+                                        .addTo(toPeers),
+                        isOutdated
+                                ? fetch.toOrigin()
+                                : Conditional.validationRequest(fetch.toOrigin(), stored()));
     }
 
     /**

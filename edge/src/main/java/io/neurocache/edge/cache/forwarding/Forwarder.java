@@ -1,10 +1,12 @@
 package io.neurocache.edge.cache.forwarding;
 
+import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.OriginLog;
 import io.neurocache.edge.cache.request.Throttle;
 import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
@@ -136,8 +138,22 @@ public final class Forwarder {
                         request.purpose(),
                         request.urls(),
                         request.route());
-        return upstreams.askOrigin(
-                exchange.eventLoop(), request.group(), head, bodyLength, caller, listener);
+        EventLoop loop = exchange.eventLoop();
+        return upstreams
+                .callWrapper()
+                .start(
+                        new CallWrapper.Request(
+                                loop,
+                                request.key(),
+                                head,
+                                bodyLength,
+                                caller,
+                                /* copy= */ null,
+                                () -> false),
+                        listener,
+                        (sent, next) ->
+                                upstreams.askOrigin(
+                                        loop, request.group(), sent, bodyLength, caller, next));
     }
 
     /** Returns the request that the origin receives when a client's request bypasses the cache. */

@@ -380,8 +380,7 @@ public final class PassThrough implements OriginListener {
             return Storability.Reason.SIGNED_IN;
         }
         return why == Storability.Reason.FIRST_VISIT
-                        && hints.wasRefused(request.client(exchange.visitor()))
-                ? Storability.Reason.NODE_REFUSED
+                ? hints.whyUnstored(request.client(exchange.visitor()))
                 : why;
     }
 

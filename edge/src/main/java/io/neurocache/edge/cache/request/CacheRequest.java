@@ -20,6 +20,7 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
@@ -338,6 +339,11 @@ public record CacheRequest(
         SharingTerms terms = stored.terms();
         if (hasFileOrigin() || stored.isUpload()) {
             return true;
+        }
+        if (route != null
+                && route.passesTokenPages()
+                && Label.in(stored.fields()).equals(Label.GUEST_PAGE_WITH_TOKEN)) {
+            return false;
         }
         Fields fields = head.fields();
         return (terms.includesSignedIn() || !isSignedIn())

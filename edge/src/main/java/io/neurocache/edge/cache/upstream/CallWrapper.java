@@ -5,48 +5,47 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.model.config.OriginGroup;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a feature outside the core change what an origin seems to have sent. Implementations are
- * thread-safe and do not block.
+ * Lets a feature outside the core change what an upstream seems to have sent. It sees the fills and
+ * the requests that are passed through. Implementations are thread-safe and do not block.
  */
 public interface CallWrapper {
     /**
-     * A request that is about to be sent to an origin.
+     * A request that is about to be sent upstream.
      *
      * @param loop the event loop to which the call is confined
+     * @param key the cache key of the requested URL
+     * @param head the request that the origin gets
      * @param bodyLength the length of the request's body in bytes, or -1 if it is unknown
+     * @param copy the stored response that the answer would replace, or null if there is none
+     * @param isFromPeer tells whether a peer has sent the response, once its headers have arrived
      */
     record Request(
-            EventLoop loop, OriginGroup group, RequestHead head, long bodyLength, Caller caller) {
-        /** Returns whether this is a GET request without a body or a protocol upgrade. */
-        public boolean isPlainGet() {
-            return head.method().equals("GET")
-                    && bodyLength == 0
-                    && !head.fields().contains("Upgrade");
-        }
-
-        /** Returns the same request with another head. */
-        public Request with(RequestHead other) {
-            return new Request(loop, group, other, bodyLength, caller);
+            EventLoop loop,
+            String key,
+            RequestHead head,
+            long bodyLength,
+            Caller caller,
+            @Nullable StaleCopy copy,
+            BooleanSupplier isFromPeer) {
+        /** Returns whether this is a GET or HEAD request without a body or a protocol upgrade. */
+        public boolean isPlainRead() {
+            return head.isRead() && bodyLength == 0 && !head.fields().contains("Upgrade");
         }
     }
 
     /**
      * Starts a call, and returns either that call or a wrapper of it.
      *
-     * @param send sends the request that it is given, and reports the response to the listener
+     * @param send sends the request and reports the response to the listener. A request that is
+     *     passed through gets the given head, whereas a fill keeps its own.
      */
     OriginCall start(
             Request request,
             OriginListener listener,
-            BiFunction<Request, OriginListener, OriginCall> send);
-
-    /** Returns a wrapper that applies this one around another, which is nearer to the origin. */
-    default CallWrapper around(CallWrapper inner) {
-        return (request, listener, send) ->
-                start(request, listener, (changed, next) -> inner.start(changed, next, send));
-    }
+            BiFunction<RequestHead, OriginListener, OriginCall> send);
 }

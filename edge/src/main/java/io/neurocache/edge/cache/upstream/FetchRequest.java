@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param origins the origin servers, or null if the key has no origin
  * @param caller the client whose request caused the fetch
  * @param isProbe whether the requests have the range of a {@link RangeProbe}
+ * @param copy the stored response that the fetch validates, or null if there is none
  */
 public record FetchRequest(
         String key,
@@ -28,14 +29,21 @@ public record FetchRequest(
         RequestHead toOrigin,
         @Nullable OriginGroup origins,
         Caller caller,
-        boolean isProbe) {
+        boolean isProbe,
+        @Nullable StaleCopy copy) {
     /** Returns the hash of the route's settings, with which nodes check that their routes agree. */
     long routeHash() {
         return route == null ? 0 : route.identity();
     }
 
     FetchRequest asProbe() {
-        return new FetchRequest(key, route, path, toPeers, toOrigin, origins, caller, true);
+        return new FetchRequest(key, route, path, toPeers, toOrigin, origins, caller, true, copy);
+    }
+
+    /** Returns the same fetch as the validation of a stored response. */
+    public FetchRequest validating(StaleCopy stored) {
+        return new FetchRequest(
+                key, route, path, toPeers, toOrigin, origins, caller, isProbe, stored);
     }
 
     /** Returns the same fetch with changed requests. Peers remain unused if they were before. */
@@ -43,6 +51,6 @@ public record FetchRequest(
             UnaryOperator<RequestHead> changeForPeers, RequestHead newToOrigin) {
         RequestHead newToPeers = toPeers == null ? null : changeForPeers.apply(toPeers);
         return new FetchRequest(
-                key, route, path, newToPeers, newToOrigin, origins, caller, isProbe);
+                key, route, path, newToPeers, newToOrigin, origins, caller, isProbe, copy);
     }
 }

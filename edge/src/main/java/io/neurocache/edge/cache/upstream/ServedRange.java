@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param digest the SHA-256 digest of the whole object, or null if there is none
  * @param coding the content coding, or an empty string if there is none
  */
-record ServedRange(
+public record ServedRange(
         long from, long end, long length, String etag, @Nullable ReprDigest digest, String coding) {
     static final long UNKNOWN = -1;
 
@@ -31,7 +31,8 @@ record ServedRange(
      *
      * @param bodyLength the length of the body in bytes, or -1 if it is unknown
      */
-    static @Nullable ServedRange of(RequestHead request, ResponseHead head, long bodyLength) {
+    public static @Nullable ServedRange of(
+            RequestHead request, ResponseHead head, long bodyLength) {
         if (!request.method().equals("GET")) {
             return null;
         }

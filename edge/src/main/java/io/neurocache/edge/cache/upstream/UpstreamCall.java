@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache.upstream;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
@@ -135,13 +136,32 @@ public final class UpstreamCall extends ForwardingCall {
                             Kind.ABSENT, request.key(), "no peer is known to have the object"));
             return;
         }
-        RequestHead toPeers = request.toPeers();
-        RequestHead first = toPeers == null ? request.toOrigin() : toPeers;
+        var wrapped =
+                new CallWrapper.Request(
+                        loop,
+                        request.key(),
+                        request.toOrigin(),
+                        /* bodyLength= */ 0,
+                        request.caller(),
+                        request.copy(),
+                        () -> peerInfo != null);
         try {
-            forwardTo(ResumingCall.start(sources, first, listener));
+            forwardTo(
+                    selector.callWrapper()
+                            .start(wrapped, listener, (_, next) -> ask(sources, next)));
         } catch (IllegalArgumentException rejected) {
             listener.failed(ResumingCall.unsendable(sources.getFirst(), rejected));
         }
+    }
+
+    /** Delivers a recorded response, which has already passed the {@link CallWrapper}. */
+    void replay(RecordedUpstream recording) {
+        forwardTo(ask(List.of(recording), listener));
+    }
+
+    private OriginCall ask(List<Upstream> sources, OriginListener next) {
+        RequestHead toPeers = request.toPeers();
+        return ResumingCall.start(sources, toPeers == null ? request.toOrigin() : toPeers, next);
     }
 
     @Override

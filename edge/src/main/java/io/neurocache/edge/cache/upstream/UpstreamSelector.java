@@ -98,7 +98,7 @@ public final class UpstreamSelector {
             (_, next) -> next;
 
     private volatile CallWrapper callWrapper =
-            (request, listener, send) -> send.apply(request, listener);
+            (request, listener, send) -> send.apply(request.head(), listener);
 
     private volatile ToIntFunction<String> sitePortOf = _ -> 0;
     private volatile IntConsumer onSitePort = _ -> {};
@@ -141,9 +141,13 @@ public final class UpstreamSelector {
         observer = wrapper;
     }
 
-    /** Sets the wrapper of the calls to origins. It does not see the files of a static site. */
-    public void wrapOriginCalls(CallWrapper wrapper) {
+    /** Sets the wrapper of the fills and of the requests that are passed through. */
+    public void wrapCalls(CallWrapper wrapper) {
         callWrapper = wrapper;
+    }
+
+    public CallWrapper callWrapper() {
+        return callWrapper;
     }
 
     /** Wraps the listener of a fetch. */
@@ -358,10 +362,9 @@ public final class UpstreamSelector {
             RecordedResponse response,
             OriginListener listener) {
         UpstreamCall call = new UpstreamCall(this, loop, fetchRequest, listener);
-        call.start(
-                List.of(
-                        new RecordedUpstream(
-                                call, Objects.requireNonNull(fetchRequest.origins()), response)));
+        call.replay(
+                new RecordedUpstream(
+                        call, Objects.requireNonNull(fetchRequest.origins()), response));
         return call;
     }
 
@@ -460,8 +463,8 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Sends a request like {@link OriginClient#send}. It also finds the files of a static site,
-     * follows any redirects that the caller's route allows, and applies the {@link CallWrapper}.
+     * Sends a request like {@link OriginClient#send}. It also finds the files of a static site, and
+     * follows any redirects that the caller's route allows.
      */
     public OriginCall askOrigin(
             EventLoop loop,
@@ -478,10 +481,7 @@ public final class UpstreamSelector {
         if (isStatic || group.rules().s3() != null || group.directory() != null) {
             return new StaticSiteCall(this, loop, group, head, caller, listener).start();
         }
-        return callWrapper.start(
-                new CallWrapper.Request(loop, group, head, bodyLength, caller),
-                listener,
-                (sent, next) -> send(loop, group, sent.head(), bodyLength, caller, next));
+        return send(loop, group, head, bodyLength, caller, listener);
     }
 
     /** Works like {@link #askOrigin}, but requests exactly the given target. */

@@ -16,18 +16,10 @@ import java.util.Set;
  * session. Like any other guess, it is stored only from the node's own request, and is served only
  * to anonymous visitors.
  *
- * <p>Only the body shows whether a page has a form that needs the session. The node that contacts
- * the origin therefore reads the page first, and records the result in a header. That header is
- * stored with the page, so that peers and revalidations come to the same decision. A page that
- * lacks the header is not a guest page.
+ * <p>Only the body shows whether a page needs its session, so a page is a guest page only if it has
+ * the {@link Label} that says so.
  */
 public final class GuestPages {
-    /** The response header that says whether a page has a form, as a Boolean of RFC 9651. */
-    public static final String FIELD = "NeuroCache-Form";
-
-    private static final String YES = "?1";
-    private static final String NO = "?0";
-
     /** Directives that say nothing. They are targeted, so that Expires is ignored as well. */
     private static final CacheControl.Response SILENT =
             CacheControl.ofResponse(Fields.of("CDN-Cache-Control", "none"));
@@ -35,8 +27,8 @@ public final class GuestPages {
     private GuestPages() {}
 
     /**
-     * Returns whether a response becomes a guest page unless it has a form. That is not the case if
-     * the origin has made the page cacheable itself, or has sent instructions for CDNs.
+     * Returns whether a response becomes a guest page unless its body prevents that. This is not
+     * the case if the origin has made the page cacheable itself, or has sent instructions for CDNs.
      */
     public static boolean isCandidate(ResponseHead response) {
         Fields fields = response.fields();
@@ -55,18 +47,12 @@ public final class GuestPages {
                 : 0;
     }
 
-    /** Returns a copy of a page's head that records whether the page has a form. */
-    public static ResponseHead labeled(ResponseHead page, boolean hasForm) {
-        return page.withFields(page.fields().toBuilder().set(FIELD, hasForm ? YES : NO).build());
-    }
-
-    /** Returns whether the node has found a form in the response with these headers. */
-    public static boolean hasForm(Fields response) {
-        return YES.equals(response.first(FIELD));
-    }
-
     static boolean isGuestPage(Fields response, StorePolicy policy) {
-        return policy.sharesGuestPages() && NO.equals(response.first(FIELD));
+        if (!policy.sharesGuestPages()) {
+            return false;
+        }
+        Label label = Label.in(response);
+        return label.equals(Label.GUEST_PAGE) || label.equals(Label.GUEST_PAGE_WITH_TOKEN);
     }
 
     /**

@@ -31,7 +31,7 @@ public record StaleIfError(long seconds, boolean isExplicit) {
         return response.status() == 429
                 || response.status() >= 500
                 || response.fields().contains(Storability.Reason.DEGRADED.field())
-                || response.fields().contains(Storability.Reason.UNMARKED.field());
+                || Label.in(response.fields()).isInDoubt();
     }
 
     /** Returns whether a status means that the origin is failing or overloaded. */

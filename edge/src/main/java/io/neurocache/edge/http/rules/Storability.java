@@ -121,13 +121,24 @@ public final class Storability {
         NOT_REUSABLE("no-freshness-no-validator", ""),
         /** Ghost has sent a page without its posts, because a query was too slow. */
         DEGRADED("degraded", "X-Ghost-Degraded-Render"),
+        /** The page has been cut off, or the node could not read it to its end. */
+        INCOMPLETE("incomplete", ""),
+        /** The node's own request got a page that lacks the marks of the site's application. */
+        UNMARKED("unmarked", ""),
+        /** The node has not yet seen a visitor other than a crawler get such a response. */
+        UNCONFIRMED("unconfirmed", ""),
+        /** The node's own requests keep getting something other than what visitors get. */
+        UNLIKE_VISITORS("unlike-visitors", ""),
         /**
-         * The node's own request got a page that does not look like the application's. The node
-         * adds this reason's header to such a page when it arrives.
+         * The page would be one of the {@link GuestPages}, but has a value that may be a session.
          */
-        UNMARKED("unmarked", "NeuroCache-Unmarked"),
+        RANDOM_VALUE("random-value", ""),
         /** The page would be one of the {@link GuestPages}, but may need its visitor's session. */
         FORM("form", ""),
+        /** The page has a CSRF token, and the site has rejected writes from such cached pages. */
+        CSRF_TOKEN("csrf-token", ""),
+        /** The response redirects to a URL that has the same cache key. */
+        REDIRECT_LOOP("redirect-loop", ""),
         /** The response exceeds the maximum object size. */
         TOO_LARGE("too-large", "Content-Length"),
         NO_ROOM("no-room", ""),
@@ -233,8 +244,9 @@ public final class Storability {
         if (policy.caching() == StorePolicy.Caching.OFF) {
             return new DoNotStore(Reason.CACHE_OFF);
         }
-        if (GuestPages.hasForm(received.fields())) {
-            return new DoNotStore(Reason.FORM);
+        Reason defect = Label.in(received.fields()).defect();
+        if (defect != null) {
+            return new DoNotStore(defect);
         }
         Fields sent = GuestPages.withoutSession(received.fields(), policy);
         ResponseHead response =
@@ -365,9 +377,6 @@ public final class Storability {
             ResponseHead response, CacheControl.Response directives, Freshness freshness) {
         if (response.fields().contains(Reason.DEGRADED.field())) {
             return Reason.DEGRADED;
-        }
-        if (response.fields().contains(Reason.UNMARKED.field())) {
-            return Reason.UNMARKED;
         }
         boolean cacheable =
                 (freshness.source() != Freshness.Source.HEURISTIC

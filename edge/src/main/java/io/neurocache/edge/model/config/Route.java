@@ -73,6 +73,7 @@ public final class Route {
     private final FieldChanges requestFields;
     private final CookieFilter cookieFilter;
     private final Predicate<String> isSetByOrigin;
+    private final Predicate<String> passesTokenPages;
     private final Combination rules;
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
@@ -167,6 +168,7 @@ public final class Route {
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();
         isSetByOrigin = cookie -> local.cookies().mayHaveSet(site, cookie);
+        passesTokenPages = local.passesTokenPages();
         personalVariables =
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
@@ -339,6 +341,9 @@ public final class Route {
                         + (followed.isEmpty() ? "" : " follows " + followed)
                         + (ignored.isEmpty() ? "" : " " + ignored)
                         + Objects.toString(find(RouteKey.IGNORE_FORMS), "")
+                        + (get(RouteKey.IGNORE_RANDOM).isEmpty()
+                                ? ""
+                                : " after " + get(RouteKey.IGNORE_RANDOM))
                         + Objects.toString(buildTag(), "")
                         + fileSettings()
                         + (storePolicy.caching() == Caching.DEFAULT_FOR_PAGES ? " guessed" : "")
@@ -720,6 +725,14 @@ public final class Route {
      */
     public boolean isForOneClient(Fields response) {
         return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
+    }
+
+    /**
+     * Returns whether guest pages with a CSRF token currently pass through, because the application
+     * has rejected the writes of guests who got such pages without their cookies.
+     */
+    public boolean passesTokenPages() {
+        return storePolicy.sharesGuestPages() && passesTokenPages.test(site);
     }
 
     public CookieFilter cookieFilter() {

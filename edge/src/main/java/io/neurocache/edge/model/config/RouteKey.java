@@ -284,6 +284,16 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /**
+     * The texts that precede harmless random values. Under {@code sharing: guest-pages}, such a
+     * value does not keep its page out of the cache.
+     */
+    public static final RouteKey<List<PrecedingText>> IGNORE_RANDOM =
+            list("ignore-random", 16, PrecedingText::parse)
+                    .byDefault(List.of())
+                    .opensUnless(List::isEmpty)
+                    .scope(Scope.OWN_ORIGIN);
+
+    /**
      * The application's login cookies. Other cookies then count only if they look like a session or
      * are among the {@link LearnedCookies}.
      */

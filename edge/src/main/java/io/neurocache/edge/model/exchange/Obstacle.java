@@ -6,6 +6,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.Route;
@@ -49,6 +50,12 @@ public record Obstacle(Kind kind, String name) {
         NO_LIFETIME,
         /** The page has a form that may need its visitor's session. */
         FORM,
+        /** The page has a random value after the named words. */
+        RANDOM_VALUE,
+        /** The page has a CSRF token, and such pages pass through for a while. */
+        CSRF_TOKEN,
+        /** The page has been cut off. */
+        INCOMPLETE,
         /** The node's own request got nothing that could be stored. */
         NODE_REFUSED,
         /** The named rule turns the cache off. */
@@ -135,9 +142,12 @@ public record Obstacle(Kind kind, String name) {
             case NOT_REUSABLE -> neverFresh(response);
             case ONE_REQUEST -> ofOneRequest(route, response);
             case FORM -> new Obstacle(Kind.FORM, "");
-            case NODE_REFUSED -> new Obstacle(Kind.NODE_REFUSED, "");
+            case RANDOM_VALUE -> new Obstacle(Kind.RANDOM_VALUE, Label.in(response).textBefore());
+            case CSRF_TOKEN -> new Obstacle(Kind.CSRF_TOKEN, "");
+            case INCOMPLETE -> new Obstacle(Kind.INCOMPLETE, "");
+            case NODE_REFUSED, UNMARKED, UNLIKE_VISITORS -> new Obstacle(Kind.NODE_REFUSED, "");
             case OBSERVED -> new Obstacle(Kind.OBSERVED, "");
-            case FIRST_VISIT ->
+            case FIRST_VISIT, UNCONFIRMED ->
                     new Obstacle(route.isObserved() ? Kind.OBSERVED : Kind.FIRST_VISIT, "");
             default -> new Obstacle(Kind.OTHER, reason.detail());
         };

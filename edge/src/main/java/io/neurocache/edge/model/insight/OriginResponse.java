@@ -3,6 +3,7 @@ package io.neurocache.edge.model.insight;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
 import java.util.Comparator;
@@ -45,7 +46,8 @@ public record OriginResponse(
                     "ETag",
                     "Last-Modified",
                     "Content-Type",
-                    "Content-Length");
+                    "Content-Length",
+                    Label.FIELD);
 
     private static final int MAX_VALUE_CHARS = 80;
 

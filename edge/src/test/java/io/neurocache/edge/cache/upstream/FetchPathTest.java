@@ -258,7 +258,8 @@ class FetchPathTest {
                         head,
                         origins,
                         new Caller(Caller.EDGE, null),
-                        /* isProbe= */ false),
+                        /* isProbe= */ false,
+                        /* copy= */ null),
                 new RecordingListener());
         time.runPendingTasks();
 

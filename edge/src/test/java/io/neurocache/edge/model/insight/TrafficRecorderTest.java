@@ -124,6 +124,7 @@ class TrafficRecorderTest {
     }
 
     private Routes register(Routes routes) {
-        return routes.withLocalState(new LocalState(recorder::series, new LearnedCookies()));
+        return routes.withLocalState(
+                new LocalState(recorder::series, new LearnedCookies(), _ -> false));
     }
 }

@@ -78,6 +78,9 @@ public final class HealthMonitor {
                             Kind.PEER_UNREACHABLE,
                             Kind.ROUTES_DIFFER,
                             Kind.NODE_REFUSED,
+                            Kind.TOKEN_PAGES_PASS,
+                            Kind.PAGE_INCOMPLETE,
+                            Kind.RANDOM_VALUE,
                             Kind.PURGE_REFUSED,
                             Kind.PAGE_PERSONALIZED,
                             Kind.ONLY_MEMBER)

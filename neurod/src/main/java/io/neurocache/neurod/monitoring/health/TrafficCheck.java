@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginClock;
 import io.neurocache.edge.client.OriginStats;
@@ -9,8 +10,8 @@ import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.Visitor;
-import io.neurocache.edge.model.insight.FormProblems;
 import io.neurocache.edge.model.insight.OriginRefusals;
+import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A health check that detects a high error rate in responses to clients, failing origins, origins
- * that refuse the node or whose clock is off, refused purges, problems with forms, and cached pages
+ * that refuse the node or whose clock is off, refused purges, problems with pages, and cached pages
  * that differ between visitors.
  */
 final class TrafficCheck {
@@ -92,7 +93,7 @@ final class TrafficCheck {
         List<OriginRefusals.Refusal> refusals = edge.originRefusals();
         refusals.forEach(refusal -> findings.add(nodeRefused(refusal)));
         origins(findings, ended, refusals);
-        edge.formProblems().forEach(problem -> findings.add(describe(problem)));
+        edge.pageProblems().forEach(problem -> findings.add(describe(problem)));
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
@@ -118,10 +119,17 @@ final class TrafficCheck {
                         .formatted(refusal.answer(), refusal.url(), address));
     }
 
-    /** Describes a problem with a site's forms, and gives the command that solves it. */
-    static Finding describe(FormProblems.Problem problem) {
+    /** Describes a problem with a site's pages, and says how to solve it. */
+    static Finding describe(PageProblems.Problem problem) {
         return switch (problem) {
-            case FormProblems.WriteRejected(String site, String page, int status) ->
+            case PageProblems.Unfit unfit -> unfit(unfit);
+            case PageProblems.TokenPagesPass(String site, int status) ->
+                    Kind.TOKEN_PAGES_PASS.about(
+                            site,
+                            "The pages of %s that set a cookie and have a CSRF token pass through for an hour, because the origin rejected the writes of two guests with status %d after they had got such pages from the cache."
+                                    .formatted(HostMap.inWords(site), status),
+                            UnfitPages.FOR_CSRF_TOKEN);
+            case PageProblems.WriteRejected(String site, String page, int status) ->
                     Kind.FORM_REJECTED.about(
                             site,
                             "The origin of %s rejected a guest's write with status %d, perhaps because the guest got %s from the cache, without a session cookie."
@@ -134,7 +142,7 @@ final class TrafficCheck {
                                             site,
                                             page.equals("/") ? " exact=on" : "",
                                             page.isEmpty() ? "PAGE" : page));
-            case FormProblems.FormsEverywhere(String site, String action) ->
+            case PageProblems.FormsEverywhere(String site, String action) ->
                     Kind.FORMS_EVERYWHERE.about(
                             site,
                             "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
@@ -143,8 +151,37 @@ final class TrafficCheck {
         };
     }
 
+    private static Finding unfit(PageProblems.Unfit page) {
+        String site = page.site();
+        String notCached = page.url() + " is not cached, because it ";
+        return switch (page.reason()) {
+            case INCOMPLETE ->
+                    Kind.PAGE_INCOMPLETE.about(
+                            site,
+                            notCached + "ends without </html>. Other pages may be affected too.",
+                            UnfitPages.FOR_INCOMPLETE);
+            case RANDOM_VALUE -> {
+                String command = UnfitPages.commandToAccept(site, page.textBefore());
+                yield Kind.RANDOM_VALUE.about(
+                        site,
+                        notCached
+                                + "has "
+                                + UnfitPages.randomValue(page.textBefore())
+                                + ". Other pages may be affected too.",
+                        UnfitPages.FOR_RANDOM_VALUE
+                                + (command.isEmpty() ? "" : " In that case, run: " + command));
+            }
+            case REDIRECT_LOOP ->
+                    Kind.REDIRECT_LOOP.about(
+                            site,
+                            notCached + "redirects to a URL that has the same cache key.",
+                            UnfitPages.FOR_REDIRECT_LOOP);
+            default -> throw new InvariantViolation("the inspection reports no other reason");
+        };
+    }
+
     private static String hintForForms(String site, String action) {
-        if (action.equals(FormProblems.ESSENTIAL)) {
+        if (action.equals(PageProblems.ESSENTIAL)) {
             return "The pages have a login form or repeat their session ID, which ignore-forms"
                     + " cannot override. Move the login form to a page of its own, and have the"
                     + " application keep its session only in a cookie.";

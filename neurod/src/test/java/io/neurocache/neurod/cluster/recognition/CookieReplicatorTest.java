@@ -86,7 +86,9 @@ class CookieReplicatorTest {
                     new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.NONE)
                             .with(RouteKey.LOGIN_COOKIES, List.of(Glob.ofName("app_*")))
                             .with(RouteKey.KEY_COOKIES, List.of(Glob.ofText("lang")));
-            routes = new Routes(List.of(rule)).withLocalState(new LocalState(_ -> 0, cookies));
+            routes =
+                    new Routes(List.of(rule))
+                            .withLocalState(new LocalState(_ -> 0, cookies, _ -> false));
             cookies.configure(Routes.PENDING);
             cookies.configure(routes);
         }

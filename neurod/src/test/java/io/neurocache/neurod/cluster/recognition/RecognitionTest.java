@@ -262,7 +262,7 @@ class RecognitionTest {
             throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
         configure(settings);
-        serve("*", 200, "", WORDPRESS);
+        serve("*", 200, "page", WORDPRESS);
         get("/a", "Cookie: _ga=1");
         get("/a", "Cookie: _ga=1");
         assertThat(get("/a", "Cookie: _ga=2").isHit()).isEqualTo(isHit);
@@ -346,7 +346,7 @@ class RecognitionTest {
     @Tag("long")
     void onlyAPlainPublicZeroLifetimeIsReplaced(boolean isHit, String directives) throws Exception {
         put(site(), Optional.of(Preset.ASTRO));
-        serve("*", 200, "", "Cache-Control: " + directives);
+        serve("*", 200, "page", "Cache-Control: " + directives);
         get("/a");
         get("/a");
         assertThat(get("/a").isHit()).isEqualTo(isHit);

@@ -1,9 +1,9 @@
-package io.neurocache.edge.cache.forms;
+package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.model.insight.FormProblems;
+import io.neurocache.edge.model.insight.PageProblems;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -101,7 +101,7 @@ final class FormFinder {
             boolean isHiddenValue =
                     type.equals("hidden") && !control.getOrDefault("value", "").isEmpty();
             if (type.equals("password")) {
-                action = FormProblems.ESSENTIAL;
+                action = PageProblems.ESSENTIAL;
             }
             hasHiddenValue |= isHiddenValue;
             controls.add(Control.of(type, control));
@@ -110,8 +110,7 @@ final class FormFinder {
                     type.equals("password")
                             || "post".equalsIgnoreCase(control.get("formmethod"))
                             || (isElement && Set.of("email", "file", "textarea").contains(type))
-                            || (isHiddenValue
-                                    && TOKEN_NAME.matcher(control.getOrDefault("name", "")).find());
+                            || (isHiddenValue && isTokenField(control.getOrDefault("name", "")));
         }
 
         boolean needsSession(boolean setsCookie) {
@@ -129,7 +128,7 @@ final class FormFinder {
      * Returns the actions of the forms that may need the visitor's session, as they are written in
      * the page. A form needs none if the page sets no cookie and the form has no hidden value. An
      * empty action stands for the page itself, and the result may include {@link
-     * FormProblems#ESSENTIAL}.
+     * PageProblems#ESSENTIAL}.
      *
      * @param html the decoded body, with one character for each byte
      */
@@ -149,9 +148,19 @@ final class FormFinder {
             actions.add("");
         }
         if (actions.size() >= MAX_ACTIONS || repeatsSession(response, html)) {
-            actions.add(FormProblems.ESSENTIAL);
+            actions.add(PageProblems.ESSENTIAL);
         }
         return actions;
+    }
+
+    /** Returns whether a hidden field with this name is taken for a CSRF token. */
+    static boolean isTokenField(String name) {
+        return TOKEN_NAME.matcher(name).find();
+    }
+
+    /** Returns whether a cookie with this name is taken for a CSRF token. */
+    static boolean isCsrfCookie(String name) {
+        return CSRF_NAME.matcher(name).find();
     }
 
     private static List<String> actionsOfForms(String html, boolean setsCookie) {
@@ -197,7 +206,7 @@ final class FormFinder {
     private static boolean repeatsSession(Fields response, String html) {
         Fields others = response.without(line -> line.isNamed("Set-Cookie"));
         return Cookies.setBy(response).stream()
-                .filter(pair -> !CSRF_NAME.matcher(Cookies.name(pair)).find())
+                .filter(pair -> !isCsrfCookie(Cookies.name(pair)))
                 .map(pair -> pair.substring(pair.indexOf('=') + 1))
                 .filter(value ->
                         value.length() >= MIN_SESSION_CHARS && !value.matches("(/|%2F|http).*"))

@@ -1,9 +1,9 @@
-package io.neurocache.edge.cache.forms;
+package io.neurocache.edge.cache.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.model.insight.FormProblems;
+import io.neurocache.edge.model.insight.PageProblems;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +67,7 @@ class FormFinderTest {
     @ParameterizedTest
     @ValueSource(strings = {"<form action=/a><input type=password>", "{'id':'0123456789abcdef01'}"})
     void aLoginOrARepeatedSessionIsEssential(String html) {
-        assertThat(FormFinder.actions(SESSION, html)).containsExactly(FormProblems.ESSENTIAL);
+        assertThat(FormFinder.actions(SESSION, html)).containsExactly(PageProblems.ESSENTIAL);
     }
 
     @Test
@@ -80,7 +80,7 @@ class FormFinderTest {
     void aFloodOfFormsDoesNotHideTheLastOne() {
         String html = "<form method=post action=/a>".repeat(2000) + "<form method=post action=/b>";
         assertThat(FormFinder.actions(SESSION, html))
-                .contains(FormProblems.ESSENTIAL)
+                .contains(PageProblems.ESSENTIAL)
                 .hasSizeLessThan(2000);
     }
 

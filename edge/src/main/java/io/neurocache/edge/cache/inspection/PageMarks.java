@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache.marks;
+package io.neurocache.edge.cache.inspection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,0 +1,158 @@
+package io.neurocache.edge.cache.inspection;
+
+import io.neurocache.base.LruTable;
+import io.neurocache.edge.cache.fill.HintTable;
+import io.neurocache.edge.http.rules.Label;
+import io.neurocache.edge.http.rules.Storability.Reason;
+import io.neurocache.edge.model.environment.SteadyClock;
+import java.time.Duration;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers what visitors have got for each URL, and what went wrong with its latest renders.
+ *
+ * <p>One difference between two renders proves nothing, because the page may have been edited in
+ * between. The node's answer is then merely {@linkplain Reason#UNCONFIRMED unconfirmed}, and the
+ * next visitor's response decides. If it matches, the page has changed and is stored on the next
+ * request. If it differs again, the page has a random value or the node gets a page of its own.
+ *
+ * <p>Anything may be forgotten at any time. That costs a miss, but never lets a response be stored
+ * without a comparison.
+ */
+final class RenderHistory {
+    /** How many differences in a row show that they are not caused by an edit. */
+    private static final int CONCLUSIVE = 2;
+
+    private static final Duration KEPT = Duration.ofDays(30);
+    private static final int MAX_DOUBT_BYTES = 2 << 20;
+    private static final int DOUBT_BYTES = 200;
+
+    private final SteadyClock clock;
+    private final ToLongFunction<String> hash;
+
+    /**
+     * The last render that visitors got. The node sends its own request for every URL that its
+     * hints remember, so this table is as large as theirs.
+     */
+    private final HintTable references = new HintTable();
+
+    /** The URLs whose latest renders were defective or differed. Guarded by this. */
+    private final LruTable<Doubt> doubts = new LruTable<>(MAX_DOUBT_BYTES);
+
+    /**
+     * What was found in the body of one response.
+     *
+     * @param defect what is wrong with this render regardless of any other, or {@link Label#NONE}
+     */
+    record Sample(Render render, RandomValues values, Label defect) {}
+
+    /** The recent history of a URL that cannot be stored at the moment. */
+    private static final class Doubt {
+        @Nullable Render last;
+        boolean isLastFromNode;
+
+        /** How many answers in a row have shown that the node gets something else. */
+        int disagreements;
+
+        /** How many renders in a row have had other random values than the one before. */
+        int changes;
+
+        int[] values = {};
+        Label defect = Label.NONE;
+    }
+
+    /**
+     * Creates an empty history.
+     *
+     * @param hash returns a hash of a key that clients cannot predict
+     */
+    RenderHistory(SteadyClock clock, ToLongFunction<String> hash) {
+        this.clock = clock;
+        this.hash = hash;
+    }
+
+    /** Returns the last render that visitors got, or null if none is remembered. */
+    @Nullable Render reference(String key) {
+        return (Render) references.get(hash.applyAsLong(key), clock.nanoTime());
+    }
+
+    /** Returns whether the latest render of a URL was defective or differed from the one before. */
+    synchronized boolean isInDoubt(String key) {
+        return doubts.get(key) != null;
+    }
+
+    /** Returns the defect of a URL's latest render, or {@link Label#NONE}. */
+    synchronized Label defect(String key) {
+        Doubt doubt = doubts.get(key);
+        return doubt == null ? Label.NONE : doubt.defect;
+    }
+
+    /** Records the response to a visitor's request. */
+    synchronized void visitorGot(String key, Sample sample) {
+        Doubt doubt = doubtAbout(key);
+        if (doubt.isLastFromNode && doubt.last != null) {
+            doubt.disagreements = doubt.last.matches(sample.render) ? 0 : doubt.disagreements + 1;
+        }
+        doubt.isLastFromNode = false;
+        add(key, doubt, sample);
+        if (sample.defect.defect() != Reason.INCOMPLETE) {
+            setReference(key, sample.render);
+        }
+    }
+
+    /** Records that the answer to the node's own request may be stored. */
+    synchronized void accept(String key, Render render) {
+        doubts.remove(key);
+        setReference(key, render);
+    }
+
+    /** Records that the answer to the node's own request is not stored, and returns why. */
+    synchronized Label reject(String key, Sample sample) {
+        Doubt doubt = doubtAbout(key);
+        boolean isConclusive = doubt.disagreements++ >= CONCLUSIVE;
+        doubt.isLastFromNode = true;
+        add(key, doubt, sample);
+        if (!doubt.defect.equals(Label.NONE)) {
+            return doubt.defect;
+        }
+        return Label.of(isConclusive ? Reason.UNLIKE_VISITORS : Reason.UNCONFIRMED);
+    }
+
+    private Doubt doubtAbout(String key) {
+        Doubt doubt = doubts.get(key);
+        if (doubt == null) {
+            doubt = new Doubt();
+            doubt.last = reference(key);
+        }
+        return doubt;
+    }
+
+    private void add(String key, Doubt doubt, Sample sample) {
+        boolean hasChanged =
+                doubt.last != null
+                        && sample.render instanceof Render.Page page
+                        && page.hasOtherValuesThan(doubt.last);
+        doubt.changes = hasChanged ? Math.min(doubt.changes + 1, CONCLUSIVE) : 0;
+        doubt.disagreements = Math.min(doubt.disagreements, CONCLUSIVE);
+        doubt.defect =
+                doubt.changes == CONCLUSIVE && sample.defect.equals(Label.NONE)
+                        ? Label.ofRandomValue(sample.values.textBeforeNewValue(doubt.values))
+                        : sample.defect;
+        doubt.values = hasChanged ? sample.values.hashes() : new int[0];
+        doubt.last = sample.render;
+        if (hasChanged || doubt.disagreements > 0 || !doubt.defect.equals(Label.NONE)) {
+            doubts.put(key, doubt, DOUBT_BYTES + Integer.BYTES * doubt.values.length);
+        } else {
+            doubts.remove(key);
+        }
+    }
+
+    private void setReference(String key, Render render) {
+        if (render instanceof Render.Other) {
+            references.remove(hash.applyAsLong(key));
+        } else {
+            references.put(hash.applyAsLong(key), render, clock.nanoTime() + KEPT.toNanos());
+        }
+    }
+}
