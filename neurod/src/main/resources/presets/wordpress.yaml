@@ -23,6 +23,7 @@ login-cookies:
   - "{PHPSESSID,{wp_woocommerce,edd}_session_*,{woocommerce,edd}_*cart*}"
 # Polylang sets its language cookie on the first page that each visitor opens.
 set-cookie: store-language
+show-maintenance: on
 routes:
   # Plugins such as ActivityPub serve other formats at the URL of a post, often without Vary.
   - { header: "Accept=*{json,markdown}*", key-headers: [Accept] }

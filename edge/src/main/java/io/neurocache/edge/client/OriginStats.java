@@ -35,6 +35,8 @@ public final class OriginStats {
         REDIRECT("3xx"),
         CLIENT_ERROR("4xx"),
         SERVER_ERROR("5xx"),
+        /** The origin sent its maintenance page, which has status 503 but is not an error. */
+        MAINTENANCE("maintenance"),
         CONNECT("connect"),
         TIMEOUT("timeout"),
         RESET("reset"),
@@ -57,7 +59,7 @@ public final class OriginStats {
         /** Returns whether this result indicates a problem with the origin or with reaching it. */
         public boolean isError() {
             return switch (this) {
-                case SWITCHED, SUCCESS, REDIRECT, CLIENT_ERROR, CANCELED -> false;
+                case SWITCHED, SUCCESS, REDIRECT, CLIENT_ERROR, MAINTENANCE, CANCELED -> false;
                 case SERVER_ERROR, CONNECT, TIMEOUT, RESET, INVALID, OVERLOADED -> true;
             };
         }

@@ -220,9 +220,13 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
             case ERROR ->
                     new Advice(
                             "Visitors get error " + name,
-                            "Check that the origin is running on the configured port, and read its"
-                                    + " log. During an outage, visitors get only the pages that are"
-                                    + " already stored, for as long as stale-if-error allows.");
+                            (name.equals("503")
+                                            ? "This is expected while the site is closed for"
+                                                    + " maintenance. Otherwise, check"
+                                            : "Check")
+                                    + " that the origin is running on the configured port, and read"
+                                    + " its log. During an outage, visitors get only the pages that"
+                                    + " are already stored, for as long as stale-if-error allows.");
             case COOKIE, COOKIE_AND_RESPONSE ->
                     new Advice(
                             "Visitors count as signed in because of " + cookies(name),

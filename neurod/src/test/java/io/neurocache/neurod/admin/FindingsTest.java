@@ -659,6 +659,18 @@ class FindingsTest {
     }
 
     @Test
+    void theAdviceForStatus503MentionsMaintenance() throws Exception {
+        String page = "HTTP/1.1 503 Closed\r\nRetry-After: 600\r\nContent-Length: 0\r\n\r\n";
+        try (var closed = FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.send(page)))) {
+            start();
+            text = text.replace(origin.address().toString(), closed.address().toString());
+            rig.edge().activate(parse());
+            get(VISITOR, "/", BROWSER, HTML);
+            assertThat(obstacle().toString()).contains("closed for maintenance");
+        }
+    }
+
+    @Test
     void crawlersDoNotHideWhyPeopleWait() throws Exception {
         start();
         repeat(20, SCRAPER, "/#", "User-Agent: PriceBot", HTML);

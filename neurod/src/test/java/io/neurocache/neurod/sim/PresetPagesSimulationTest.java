@@ -47,6 +47,8 @@ class PresetPagesSimulationTest {
     private String content;
     private int renders;
     private boolean isBanned;
+    private boolean isClosed;
+    private boolean isClosedToNode;
 
     /** Applies the faults and rules of the purge and privacy simulations, and adds a shop. */
     @SeededTest
@@ -149,6 +151,52 @@ class PresetPagesSimulationTest {
                 });
     }
 
+    @SeededTest
+    void everyNodeShowsTheMaintenancePageUntilTheSiteReopens(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    List.of(2, 2).forEach(id -> pages(id, BROWSER));
+                    isClosed = true;
+                    send(1, "POST", "/wp-json/wp/v2/settings", BROWSER);
+                    for (int id : List.of(3, 2, 1, 3, 2, 1)) {
+                        assertThat(pages(id, BROWSER)).containsOnly("closed");
+                    }
+                    isClosed = false;
+                    IDS.forEach(id -> assertThat(pages(id, BROWSER)).containsOnly("new"));
+                });
+    }
+
+    @SeededTest
+    void staleWindowsEndOnEveryNodeOnceItHasSeenTheMaintenancePage(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    List.of(2, 2).forEach(id -> pages(id, BROWSER));
+                    pass(Duration.ofHours(2));
+                    isClosed = true;
+                    for (int id : List.of(2, 3, 1)) {
+                        pages(id, BROWSER);
+                        assertThat(pages(id, BROWSER)).containsOnly("closed");
+                    }
+                });
+    }
+
+    @SeededTest
+    void noNodeShowsAMaintenancePageThatOnlyNodesGet(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    List.of(2, 2).forEach(id -> pages(id, BROWSER));
+                    isClosedToNode = true;
+                    send(1, "POST", "/wp-json/wp/v2/settings", BROWSER);
+                    IDS.forEach(this::prefetch);
+                    for (int id : List.of(3, 2, 1, 3, 2, 1)) {
+                        assertThat(pages(id, BROWSER)).containsOnly("new");
+                    }
+                });
+    }
+
     /** Caches the pages through the first node, changes them unnoticed, and runs a script. */
     private void simulate(Seeds seeds, Runnable script) {
         seeds.forEach(
@@ -169,6 +217,8 @@ class PresetPagesSimulationTest {
                         cluster.moveTogether();
                         content = "old";
                         isBanned = false;
+                        isClosedToNode = false;
+                        isClosed = false;
                         cluster.runFor(4);
                         for (int i = 0; i < 3; i++) {
                             pages(1, BROWSER);
@@ -191,8 +241,13 @@ class PresetPagesSimulationTest {
             return new Origin.Response(new ResponseHead(200, saved), "{}");
         }
         Fields.Builder fields = Fields.builder().add("Content-Type", "text/html");
-        if (isBanned
-                && String.valueOf(request.fields().first("User-Agent")).contains("NeuroCache")) {
+        boolean isNode =
+                String.valueOf(request.fields().first("User-Agent")).contains("NeuroCache");
+        if (isClosed || (isClosedToNode && isNode)) {
+            fields.add("Retry-After", "600");
+            return new Origin.Response(new ResponseHead(503, fields.build()), "closed");
+        }
+        if (isBanned && isNode) {
             return new Origin.Response(new ResponseHead(200, fields.build()), "captcha");
         }
         renders += request.target().startsWith("/page/") ? 1 : 0;

@@ -30,6 +30,7 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -168,10 +169,9 @@ final class ResponseRules {
             return notModified(request, received, facts);
         }
         if (facts.mayServeStale(head.status())) {
-            // Only an error that a visitor's request has received shows that there is an outage.
-            return request.terms().mayFallBack() && !received.isCopy()
-                    ? never(Reason.STATUS, request, received, facts)
-                    : ResponsePlan.of(new ServeStale());
+            return isOutage(request, received)
+                    ? ResponsePlan.of(new ServeStale())
+                    : never(Reason.STATUS, request, received, facts);
         }
         SharingRules.Decision decision = judge(request, received);
         return switch (decision.storage()) {
@@ -233,6 +233,16 @@ final class ResponseRules {
         return !Slice.isKey(request.key()) && request.carriedTooMuch(decision.fields())
                 ? withheld(Reason.ONE_REQUEST, decision, /* removesCopy= */ true)
                 : decision;
+    }
+
+    /**
+     * Returns whether an error shows an outage, which the stale copy should hide. An error for a
+     * request that replaced the visitor's does not, and neither does a maintenance page.
+     */
+    private static boolean isOutage(FillRequest request, Received received) {
+        OriginGroup origins = request.origins();
+        return (!request.terms().mayFallBack() || received.isCopy())
+                && (origins == null || !origins.rules().isMaintenance(received.head()));
     }
 
     /** Returns the decision for a response that only shows that its URL is cacheable. */

@@ -106,6 +106,9 @@ final class FailoverCall extends PooledCall {
      */
     private boolean isUncounted;
 
+    /** Whether the latest response was a maintenance page. */
+    private boolean isMaintenance;
+
     /**
      * The thread-safe resources that all calls of one {@link OriginPool} share.
      *
@@ -320,6 +323,7 @@ final class FailoverCall extends PooledCall {
 
     @Override
     public void onResponse(ResponseHead response, long bodyLength) {
+        isMaintenance = group.rules().isMaintenance(response);
         countWork(response.status() >= 500);
         super.onResponse(response, bodyLength);
     }
@@ -575,7 +579,8 @@ final class FailoverCall extends PooledCall {
         // A call that waits for the origin to restart counts as one failed connection, however
         // often it tries.
         if (!isProbe && (restartWait == null || result != OriginStats.Result.CONNECT)) {
-            stats().ended(result);
+            boolean isClosed = isMaintenance && result == OriginStats.Result.SERVER_ERROR;
+            stats().ended(isClosed ? OriginStats.Result.MAINTENANCE : result);
         }
         if (load != null) {
             server.active.decrementAndGet();

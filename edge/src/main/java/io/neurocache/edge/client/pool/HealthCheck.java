@@ -41,6 +41,7 @@ final class HealthCheck implements OriginListener {
     private final boolean wasFailing;
 
     private int status;
+    private boolean isMaintenance;
 
     private HealthCheck(
             OriginServer server, OriginServer.Check kind, OriginGroup group, FailureLog failures) {
@@ -143,6 +144,7 @@ final class HealthCheck implements OriginListener {
     @Override
     public void head(ResponseHead head, long bodyLength) {
         status = head.status();
+        isMaintenance = group.rules().isMaintenance(head);
     }
 
     @Override
@@ -160,10 +162,12 @@ final class HealthCheck implements OriginListener {
                                 && server.origin.hasAlternatives(group);
         String what = hasPath ? "the health check" : "HEAD /";
         String detail = what + " returned status " + status;
-        if (isError) {
+        // A closed site's servers stay in use, or stale pages would replace its maintenance page.
+        boolean isFailing = isError && !isMaintenance;
+        if (isFailing) {
             log(detail);
         }
-        kind.end(isError ? detail : null);
+        kind.end(isFailing ? detail : null);
     }
 
     @Override

@@ -65,7 +65,8 @@ public record OriginGroup(
                         null,
                         StaticSite.OFF,
                         OriginRules.Http2.AUTO,
-                        FetchCost.DEFAULT);
+                        FetchCost.DEFAULT,
+                        /* showsMaintenance= */ false);
         var site = new OriginSite("", List.of(), "", Fields.EMPTY, tls);
         return new OriginGroup(List.of(address), connectTimeout, responseTimeout, "", rules, site);
     }

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
+import io.neurocache.edge.http.ResponseHead;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     response to fall back on. It must be at least as long as the response timeout.
  * @param s3 the credentials for an S3-compatible bucket, or null for ordinary origins
  * @param staticSite whether the origin is a static site, and its page for missing files
+ * @param showsMaintenance whether the origins have a maintenance page; see {@link #isMaintenance}
  */
 public record OriginRules(
         Balance balance,
@@ -26,7 +28,8 @@ public record OriginRules(
         @Nullable S3Access s3,
         StaticSite staticSite,
         Http2 http2,
-        FetchCost cost) {
+        FetchCost cost,
+        boolean showsMaintenance) {
     public static final int MAX_WEIGHT = 1000;
 
     /**
@@ -42,6 +45,16 @@ public record OriginRules(
                     "weights must be between 1 and " + MAX_WEIGHT);
         }
         Check.argument(maxRequests >= 0, "max-requests must not be negative");
+    }
+
+    /**
+     * Returns whether an origin's response says that the site has been closed on purpose. Such a
+     * response is meant for visitors to see, and does not show that the server is failing.
+     */
+    public boolean isMaintenance(ResponseHead response) {
+        return showsMaintenance
+                && response.status() == 503
+                && response.fields().contains("Retry-After");
     }
 
     /** The load balancing strategy for choosing among the healthy origins. */

@@ -210,7 +210,8 @@ public final class Route {
                 find(RouteKey.S3),
                 staticSite(),
                 get(RouteKey.HTTP2),
-                get(RouteKey.PRICE));
+                get(RouteKey.PRICE),
+                get(RouteKey.SHOW_MAINTENANCE));
     }
 
     private OriginGroup newOriginGroup(List<String> hosts) {

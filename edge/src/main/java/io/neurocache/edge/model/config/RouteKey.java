@@ -365,6 +365,10 @@ public final class RouteKey<T> {
     public static final RouteKey<Duration> STALE_IF_ERROR =
             string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ofDays(1));
 
+    /** Whether status 503 with Retry-After is a maintenance page instead of an outage. */
+    public static final RouteKey<Boolean> SHOW_MAINTENANCE =
+            onOrOff("show-maintenance").byDefault(false);
+
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 

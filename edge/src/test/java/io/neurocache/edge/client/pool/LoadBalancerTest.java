@@ -38,7 +38,8 @@ class LoadBalancerTest {
                         null,
                         StaticSite.OFF,
                         OriginRules.Http2.AUTO,
-                        FetchCost.DEFAULT);
+                        FetchCost.DEFAULT,
+                        /* showsMaintenance= */ false);
         return new OriginGroup(List.of(addresses), second, second, "", rules, OriginSite.NONE);
     }
 

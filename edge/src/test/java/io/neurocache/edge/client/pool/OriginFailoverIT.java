@@ -333,7 +333,8 @@ class OriginFailoverIT {
                         null,
                         StaticSite.OFF,
                         OriginRules.Http2.AUTO,
-                        FetchCost.DEFAULT);
+                        FetchCost.DEFAULT,
+                        /* showsMaintenance= */ false);
         var mayRespond = new CountDownLatch(1);
         FakeOrigin.Script slow =
                 FakeOrigin.each((_, with) -> {
@@ -379,7 +380,8 @@ class OriginFailoverIT {
                         access,
                         StaticSite.OFF,
                         OriginRules.Http2.AUTO,
-                        FetchCost.DEFAULT);
+                        FetchCost.DEFAULT,
+                        /* showsMaintenance= */ false);
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
             OriginAddress bucket =
                     new OriginAddress(false, "127.0.0.1", origin.address().port(), "/bucket");

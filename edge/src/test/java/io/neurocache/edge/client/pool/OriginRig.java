@@ -100,7 +100,8 @@ final class OriginRig implements AutoCloseable {
                 null,
                 StaticSite.OFF,
                 http2,
-                FetchCost.DEFAULT);
+                FetchCost.DEFAULT,
+                /* showsMaintenance= */ false);
     }
 
     /** Creates a group whose first healthy address gets all requests. */

@@ -138,7 +138,8 @@ class OriginSharesIT {
                             null,
                             StaticSite.OFF,
                             OriginRules.Http2.OFF,
-                            FetchCost.DEFAULT);
+                            FetchCost.DEFAULT,
+                            /* showsMaintenance= */ false);
             Duration timeout = Duration.ofMillis(300);
             group =
                     new OriginGroup(
@@ -222,7 +223,8 @@ class OriginSharesIT {
                         null,
                         StaticSite.OFF,
                         OriginRules.Http2.OFF,
-                        FetchCost.DEFAULT);
+                        FetchCost.DEFAULT,
+                        /* showsMaintenance= */ false);
         return new OriginGroup(List.of(address), minute, minute, "", rules, OriginSite.NONE);
     }
 

@@ -51,7 +51,13 @@ final class TrafficCheck {
                     + " as stale-if-error allows.";
 
     private final Edge edge;
+    private static final String MAINTENANCE_HINT =
+            "An origin is sending a maintenance page (status 503 with Retry-After), which visitors"
+                    + " get until you reopen the site. If no site is meant to be closed, run"
+                    + " neuroctl cache origins to see which origin it is.";
+
     private final RecentErrors clientErrors = new RecentErrors();
+    private final RecentErrors maintenancePages = new RecentErrors();
     private final Map<OriginAddress, RecentErrors> originErrors = new HashMap<>();
 
     /**
@@ -222,15 +228,29 @@ final class TrafficCheck {
         RouteTraffic total = edge.traffic().total();
         long requests = total.requests(Outcome.HITS) + total.requests(Outcome.MISSES);
         clientErrors.add(requests, total.requests(List.of(Outcome.ERROR)));
+        maintenancePages.add(
+                requests,
+                activeOrigins(edge.routes()).stream()
+                        .mapToLong(address ->
+                                edge.originStats(address).calls(OriginStats.Result.MAINTENANCE))
+                        .sum());
         if (clientErrors.isAtLeastOneIn(VISITORS_PER_ERROR)) {
             String hint =
-                    "Run neuroctl cache origins to see which route and origin the errors come"
-                            + " from.";
+                    maintenancePages.isAtLeastOneIn(VISITORS_PER_ERROR)
+                            ? MAINTENANCE_HINT
+                            : "Run neuroctl cache origins to see which route and origin the errors"
+                                    + " come from.";
             findings.add(
                     Kind.VISITOR_ERRORS
                             .of("Visitors are getting errors.", hint + changeHint)
                             .times(clientErrors.latest()));
         }
+    }
+
+    private static Set<OriginAddress> activeOrigins(Routes routes) {
+        Set<OriginAddress> active = new LinkedHashSet<>();
+        routes.all().forEach(listed -> active.addAll(listed.route().origins()));
+        return active;
     }
 
     /** Returns whether an origin belongs to one of the sites that refuse the node. */
@@ -248,8 +268,7 @@ final class TrafficCheck {
     private void origins(
             List<Finding> findings, Set<String> ended, List<OriginRefusals.Refusal> refusals) {
         Routes routes = edge.routes();
-        Set<OriginAddress> active = new LinkedHashSet<>();
-        routes.all().forEach(listed -> active.addAll(listed.route().origins()));
+        Set<OriginAddress> active = activeOrigins(routes);
         originErrors.keySet().retainAll(active);
         down.retainAll(active);
         for (OriginAddress address : active) {

@@ -628,9 +628,9 @@ final class Metrics {
                 s -> Sample.map(s.routes, route -> route.durations()));
         node.counter(
                 "origin_requests{origin,result}",
-                "Requests sent to origins. The result label is either a status class such as 2xx or"
-                        + " the type of failure: connect, timeout, reset, invalid, overloaded or"
-                        + " canceled.",
+                "Requests sent to origins. The result label is a status class such as 2xx,"
+                        + " maintenance for a maintenance page, or the type of failure: connect,"
+                        + " timeout, reset, invalid, overloaded or canceled.",
                 Sample::originSeries);
         node.counter(
                 "origin_received{origin,purpose}",

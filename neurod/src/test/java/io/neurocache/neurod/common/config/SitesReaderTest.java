@@ -632,7 +632,8 @@ final class SitesReaderTest {
                         null,
                         StaticSite.OFF,
                         Http2.AUTO,
-                        price),
+                        price,
+                        /* showsMaintenance= */ false),
                 match(routes, "a.example", "p").originGroup().rules());
         assertEquals(
                 new OriginRules(
@@ -643,7 +644,8 @@ final class SitesReaderTest {
                         null,
                         StaticSite.OFF,
                         Http2.ON,
-                        price),
+                        price,
+                        /* showsMaintenance= */ false),
                 match(routes, "a.example", "api").originGroup().rules());
         assertEquals(
                 new OriginRules(
@@ -654,7 +656,8 @@ final class SitesReaderTest {
                         new S3Access("eu-central-1", "id", "secret", ""),
                         StaticSite.parse("/404.html"),
                         Http2.OFF,
-                        FetchCost.DEFAULT),
+                        FetchCost.DEFAULT,
+                        /* showsMaintenance= */ false),
                 match(routes, "a.example", "files/x").originGroup().rules());
     }
 

@@ -7,7 +7,9 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,6 +95,33 @@ class TrafficCheckTest {
             assertThat(findings.getFirst().hint())
                     .startsWith("The node got status 503 for ")
                     .contains("Exempt the address 192.88.99.1");
+        }
+    }
+
+    @Test
+    void aMaintenancePageIsNamedAndItsOriginIsNotCalledFailing(@TempDir Path folder)
+            throws Exception {
+        String closed = "HTTP/1.1 503 Closed\r\nRetry-After: 600\r\nContent-Length: 0\r\n\r\n";
+        try (FakeOrigin origin =
+                FakeOrigin.start(FakeOrigin.each((_, with) -> with.send(closed)))) {
+            String sites =
+                    "sites: [{ hosts: a, origin: '%s', http: serve, show-maintenance: on }]"
+                            .formatted(origin.address());
+            Path file = Files.writeString(folder.resolve("origins.yaml"), sites);
+            try (EdgeRig rig = EdgeRig.start(folder, OriginsFile.read(file).routes())) {
+                var check = new TrafficCheck(rig.edge());
+                check.run(new ArrayList<>(), new HashSet<>());
+                for (int i = 0; i < 5; i++) {
+                    rig.ask("GET", "a", "/" + i);
+                }
+
+                List<Finding> findings = new ArrayList<>();
+                check.run(findings, new HashSet<>());
+                assertThat(findings)
+                        .extracting(Finding::kind)
+                        .containsExactly(Finding.Kind.VISITOR_ERRORS);
+                assertThat(findings.getFirst().hint()).contains("maintenance page");
+            }
         }
     }
 
