@@ -76,6 +76,9 @@ class WordPress(PhpApplication):
         stranger.post("/wp-admin/admin-ajax.php", {"action": "heartbeat"})
         stranger.post("/wp-json/wp/v2/posts/1?_method=GET", {})
         stranger.post("/wp-json/wp/v2/posts/1?_envelope", {"content": NEW_TEXT})
+        for batch in "/wp-json/batch/v1?", "/?rest_route=/batch/v1&":
+            for query in "", "_envelope&_wpnonce=0123456789":
+                stranger.send("POST", batch + query, '{"requests":[]}', {"Content-Type": "application/json"})
 
     def _save_post(self, browser, nonce, text):
         """Sends the request with which the block editor saves a post."""

@@ -86,9 +86,10 @@ purge-after:
       path: "**.php/?**"
       query: "{{remove,undo}_item,cancel_order,add-to-cart,wc-ajax}"
       response-header: "Location=*{wp-login.php,redirect_to=}*"
-  - { path: wp-admin/nav-menus.php, body: action=update, status: 200, response-header: "Expires=*1984*" }
-  - { path: "{,*/}wp-admin/admin.php", query: page=wc-settings, status: 200,
-      response-header: "Expires=*1984*", unless: { path: "**.php/?**", query: wc-ajax } }
+  - { path: wp-admin/nav-menus.php, status: 200, response-header: "Expires=*1984*" }
+  - { path: "{,*/}wp-admin/{admin,edit,options-general,themes,tools}.php", query: "page=?*", status: 200,
+      response-header: "Expires=*1984*",
+      unless: { path: "**.php/?**", query: wc-ajax, response-header: "Link=*api.w.org*" } }
   - { path: "wp-admin/update{,-core}.php", method: [GET, POST], unless: { body: action },
       query: "action={{upgrade,upload}-{plugin,theme},update-selected{,-themes},do-core-{upgrade,reinstall}}",
       status: 200, response-header: "Expires=*1984*", then: expire-site }
@@ -99,14 +100,41 @@ purge-after:
   - { path: "{,*/}wp-admin/admin-ajax.php", status: 200, response-header: X-Robots-Tag=noindex,
       body: ["action={inline-save{,-tax},{dim,delete,edit,replyto}-comment,customize_save,save-widget}",
              "action={delete-{page,tag},trash-post}"],
-      unless: { path: "**.php/?**", query: "{action,wc-ajax}" } }
+      unless: { path: "**.php/?**", query: "{action,wc-ajax}", body: customize_changeset_autosave } }
 
   # A batch has status 207 even if it was refused. Orders change the stock, and anyone can place one.
   - { path: "{,*/}wp-json/{batch/v1{,/},wc/v3/{settings,taxes,shipping}**,wc-admin/options,wp/v2/comments/?*}",
-      status: [200, 201, 207], response-header: "Expires=*1984*", then: expire-soon }
-  - { query: "rest_route=/{batch/v1,wc/v3/settings}*", status: [200, 201, 207], then: expire-soon }
+      status: [200, 201, 207], response-header: ["Expires=*1984*", "Content-Type=application/json*"],
+      unless: { query: "{rest_route,wc-ajax,_envelope}" }, then: expire-soon }
+  - { path: "{,*/}{,index.php}", query: "rest_route=/{batch/v1,wc/v3/settings}*",
+      status: [200, 201, 207], response-header: ["Expires=*1984*", "Content-Type=application/json*"],
+      unless: { query: "{wc-ajax,_envelope}" }, then: expire-soon }
   - { path: "{,*/}wp-json/wc/{store{,/v1}/checkout,v3/orders}{,/**}", status: [200, 201],
       unless: { query: __experimental_calc_totals }, then: refresh-soon }
   - { query: [wc-ajax=checkout, "rest_route=/wc/{store{,/v1}/checkout,v3/orders}*"],
       status: [200, 201], unless: { query: __experimental_calc_totals }, then: refresh-soon }
   - { status: 302, response-header: "Location=*{key=wc_order_,page=wc-orders}*", then: refresh-soon }
+
+  # Any other write by a user of the admin pages may be an edit in a plugin, and so may a link with a
+  # nonce. The exceptions are requests that only read, or that browsers and WordPress send on their own.
+  - header: ["Cookie=*wp-settings-time-*", "Referer=*/wp-admin/*", Authorization]
+    status: [200, 201, 202, 204, 302, 303]
+    response-header: "Expires=*1984*"
+    unless:
+      path: ["**/{wp-login.php,*autosave*,wp-sync/**,wc/store/**}", "**/wp/v2/{users,block-renderer,widget-types}**"]
+      query: ["rest_route=*{autosave,/wp-sync/,/wc/store/,/wp/v2/{users,block-renderer,widget-types}}*",
+              "{wc-ajax,_envelope,customize_changeset_uuid}", "_method={GET,HEAD,OPTIONS}",
+              "action={*{heartbeat,autosave,dismiss}*,{,*[-_]}get[-_]*}"]
+      header: ["X-HTTP-Method-Override={GET,HEAD,OPTIONS}", "User-Agent=WordPress/*"]
+      body: ["action={*{heartbeat,autosave,dismiss}*,{,*[-_]}get[-_]*,{query,parse,health-check}-*}",
+             "action={wp-{remove-post-lock,link-ajax},closed-postboxes,hidden-columns,meta-box-order}",
+             action=sample-permalink, '*=*"status":"autosave"*', customize_changeset_autosave, wp-preview=dopreview]
+      response-header: "Location=*wp-login.php*"
+    then: expire-sparingly
+  - { path: "**/wp-admin/*.php", method: GET, query: "*nonce", cookie: "wp-settings-time-*", status: [302, 303],
+      unless: { query: action=-1, response-header: "Location=*wp-login.php*" }, then: expire-sparingly }
+  # Only editors can open these screens, so a stranger cannot forge a write with the same login cookie.
+  - { path: "{,*/}wp-admin/{post,post-new,edit,upload,plugins,themes,options-general}.php", method: GET,
+      cookie: "wordpress_logged_in_*", status: 200, response-header: [Referrer-Policy, "Expires=*1984*"],
+      unless: { path: "**.php/?**", query: ["{wc-*,rest_route}", "action=post-*"],
+                response-header: "Link=*api.w.org*" }, then: verify-editor }

@@ -36,6 +36,11 @@ class EditsTest {
     private static final String REST =
             "Expires: Wed, 11 Jan 1984 05:00:00 GMT ++ Content-Type: application/json ++"
                     + " X-Robots-Tag: noindex";
+    private static final String AJAX = REST + " ++ Referrer-Policy: same-origin";
+
+    /** The cookies of a user who has opened WordPress's admin pages. */
+    private static final String ADMIN = LOGIN + "; wp-settings-time-1=1";
+
     private static final String LONG = "x".repeat(200_000);
 
     @TempDir Path folder;
@@ -107,24 +112,28 @@ class EditsTest {
             String preset, String effect, String request, int status, String answer)
             throws Exception {
         start(preset, "/page-1", "/page-2", "/a.css");
-        reply = response(status, answer.replace("REST", REST), "");
+        reply = response(status, answer.replace("REST", REST).replace("AJAX", AJAX), "");
         String[] parts = (request.replace("LONG", LONG) + "  ").split(" ", -1);
 
         HttpResponse<String> response =
-                rig.send(parts[0], parts[1], parts[2], headers(parts[2], parts[3]));
+                rig.send(
+                        parts[0],
+                        parts[1],
+                        parts[2],
+                        headers(parts[2], List.of(parts).subList(3, parts.length)));
 
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(observedEffect()).as(request).isEqualTo(effect);
     }
 
-    private static String[] headers(String body, String extra) {
+    private static String[] headers(String body, List<String> extras) {
         String type =
                 body.startsWith("{") ? "application/json" : "application/x-www-form-urlencoded";
         var headers = new TreeMap<>(Map.of("Cookie", LOGIN, "Content-Type", type));
-        if (!extra.isEmpty()) {
-            String[] header = extra.split(":", 2);
-            headers.put(header[0], header[1]);
-        }
+        extras.stream()
+                .filter(extra -> !extra.isEmpty())
+                .map(extra -> extra.split(":", 2))
+                .forEach(header -> headers.put(header[0], header[1].replace("ADMIN", ADMIN)));
         return headers.entrySet().stream()
                 .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
                 .toArray(String[]::new);
@@ -189,6 +198,144 @@ class EditsTest {
 
         assertThat(early.get().body()).isEqualTo("new");
         assertThat(rig.get("/slow").body()).isEqualTo("newer");
+    }
+
+    /** Sends a write that an editor's plugin may send, and that a stranger can forge. */
+    private void saveInPlugin(String body, String type) throws IOException {
+        reply = response(200, AJAX, "");
+        rig.send("POST", "/wp-admin/admin-ajax.php", body, "Cookie", ADMIN, "Content-Type", type);
+    }
+
+    private void saveInPlugin() throws IOException {
+        saveInPlugin("action=builder_save", "application/x-www-form-urlencoded");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "builder_save, 10, expire",
+        "builder_save, 200000, expire",
+        "wp-remove-post-lock, 10, nothing",
+        "heartbeat, 200000, nothing"
+    })
+    void theActionIsFoundInAMultipartForm(String action, int dataBytes, String effect)
+            throws Exception {
+        start("wordpress", "/page-1", "/page-2", "/a.css");
+        String field = "--b\r\nContent-Disposition: form-data; name=\"%s\"\r\n\r\n%s\r\n";
+
+        saveInPlugin(
+                field.formatted("data", "x".repeat(dataBytes))
+                        + field.formatted("action", action)
+                        + "--b--\r\n",
+                "multipart/form-data; boundary=b");
+
+        assertThat(observedEffect()).isEqualTo(effect);
+    }
+
+    @Test
+    void forgeableWritesExpireThePagesTenTimesAndThenEveryFiveMinutes() throws Exception {
+        start("wordpress", "/a.css");
+        Instant start = rig.now();
+        for (int i = 0; i < 10; i++) {
+            content = "save " + i;
+            saveInPlugin();
+            assertThat(rig.get("/page").body()).isEqualTo(content);
+        }
+        for (int i = 0; i < 100; i++) {
+            content = "flood " + i;
+            saveInPlugin();
+            rig.pass(Duration.ofSeconds(7));
+        }
+
+        assertThat(Duration.between(start, rig.now())).isLessThan(Duration.ofSeconds(705));
+        assertThat(expirations()).isEqualTo(12);
+        rig.pass(Duration.ofMinutes(4));
+        assertThat(rig.get("/page").body()).isEqualTo(content);
+        assertThat(rig.get("/a.css").body()).isEqualTo("old");
+        rig.pass(Duration.ofMinutes(20));
+        assertThat(expirations()).isEqualTo(13);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    /wp-admin/post.php?post=1&action=edit          | wordpress_logged_in_1=x                       | 200 | AJAX                                | 30
+                    /blog/wp-admin/edit.php                        | a=1; wordpress_logged_in_1=x                  | 200 | AJAX                                | 30
+                    /wp-admin/edit.php                             | wordpress_logged_in_1=y; wp-settings-time-1=1 | 200 | AJAX                                | 10
+                    /wp-admin/edit.php                             | wordpress_logged_in_1=x                       | 302 | AJAX ++ Location: /wp-login.php     | 10
+                    /wp-admin/profile.php                          | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
+                    /wp-admin/post.php?action=post-quickdraft-save | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
+                    /wp-login.php/wp-admin/edit.php                | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
+                    /x/wp-admin/edit.php?page_id=7                 | wordpress_logged_in_1=x                       | 200 | AJAX ++ Link: <a>; rel="api.w.org"  | 10
+                    """)
+    void onlyALoginThatHasOpenedAnEditorsScreenGetsALargerBurst(
+            String screen, String cookies, int status, String answer, int expected)
+            throws Exception {
+        start("wordpress");
+        reply = response(status, answer.replace("AJAX", AJAX), "");
+        rig.get(screen, "Cookie", cookies);
+
+        for (int i = 0; i < 30; i++) {
+            saveInPlugin();
+            rig.pass(Duration.ofSeconds(2));
+        }
+
+        assertThat(expirations()).isEqualTo(expected);
+    }
+
+    @Test
+    void aVerifiedEditorIsNotDelayedByForgedWritesButCannotKeepThePagesExpired() throws Exception {
+        start("wordpress");
+        for (int i = 0; i < 20; i++) {
+            saveInPlugin();
+        }
+        rig.get("/wp-admin/edit.php", "Cookie", ADMIN);
+        rig.visitTwice("/page");
+
+        for (int i = 0; i < 100; i++) {
+            rig.pass(Duration.ofSeconds(2));
+            content = "save " + i;
+            saveInPlugin();
+            assertThat(rig.get("/page").body()).isEqualTo(content);
+        }
+        for (int i = 0; i < 120; i++) {
+            saveInPlugin();
+            rig.pass(Duration.ofSeconds(15));
+        }
+
+        assertThat(expirations()).isBetween(115L, 125L);
+    }
+
+    private long expirations() {
+        return rig.cluster().submitted().stream()
+                .filter(purge -> purge.target() == Purge.Target.TAGS)
+                .count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/wp-json/wp/v2/posts/1, 200, Server: test",
+        "/wp-json/batch/v1, 207, Server: test",
+        "/?wc-ajax=checkout, 200, Server: test",
+        "/wp-admin/admin.php?page=any-plugin, 200, Server: test",
+        "/wp-admin/admin-ajax.php, 200, X-Cache-Invalidate: /page"
+    })
+    void forgeableWritesDelayNoOtherEdit(String target, int status, String header)
+            throws Exception {
+        start("wordpress");
+        for (int i = 0; i < 150; i++) {
+            saveInPlugin();
+        }
+        rig.pass(Duration.ofSeconds(5));
+        rig.visitTwice("/page");
+
+        reply = response(status, AJAX + " ++ " + header, "");
+        for (int i = 0; i < 5; i++) {
+            content = "edit " + i;
+            rig.send("POST", target, "", "Cookie", ADMIN);
+            assertThat(rig.get("/page").body()).isEqualTo(content);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.forwarding;
 
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.config.EditPattern;
 import io.neurocache.edge.model.exchange.Exchange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,12 @@ public interface ChangeDetector {
     /**
      * Starts the purges that a response calls for, before the response is sent.
      *
-     * @param body the request's body with one character for each byte, or null if it was not needed
-     *     or is too long
+     * @param body what is known of the request's body, which is nothing unless {@link #needsBody}
+     *     has asked for it
      * @return the purges to wait for, or null if there are none
      */
     @Nullable Purges responded(
-            Exchange exchange, CacheRequest request, @Nullable String body, ResponseHead response);
+            Exchange exchange, CacheRequest request, EditPattern.Body body, ResponseHead response);
 
     /** Returns whether the response is still needed although the client has disconnected. */
     boolean adopt(Exchange exchange, CacheRequest request);

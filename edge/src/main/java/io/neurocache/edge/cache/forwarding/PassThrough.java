@@ -31,6 +31,7 @@ import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.EditPattern;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -112,8 +113,8 @@ public final class PassThrough implements OriginListener {
     private long bodyLength;
     private long receivedBytes;
 
-    /** The request body, if the {@link ChangeDetector} needs it and it is short enough. */
-    private @Nullable String requestBody;
+    /** What the {@link ChangeDetector} gets to see of the request body. */
+    private EditPattern.Body requestBody = EditPattern.Body.UNREAD;
 
     /**
      * The origin callbacks to run once the purges have completed, or null if the response is not
@@ -198,7 +199,7 @@ public final class PassThrough implements OriginListener {
      */
     void start(LongFunction<OriginCall> send) {
         if (exchange.requestBodyLength() == 0) {
-            requestBody = "";
+            requestBody = new EditPattern.Body("", /* isWhole= */ true);
             connect(send.apply(0));
             return;
         }
@@ -596,6 +597,7 @@ public final class PassThrough implements OriginListener {
     private final class EarlyBody implements Exchange.BodyReceiver {
         private final LongFunction<OriginCall> send;
         private final RequestBodyBuffer buffer = new RequestBodyBuffer(exchange, request.route());
+        private final @Nullable BodyEnds ends = changes.needsBody(request) ? new BodyEnds() : null;
         private @Nullable RequestBodyStream bodyStream;
 
         EarlyBody(LongFunction<OriginCall> send) {
@@ -604,6 +606,9 @@ public final class PassThrough implements OriginListener {
 
         @Override
         public void data(ByteBuf data) {
+            if (ends != null) {
+                ends.add(data);
+            }
             if (bodyStream != null || (!ended && !buffer.accepts(data.readableBytes()))) {
                 bodyStream(exchange.requestBodyLength()).data(data);
                 return;
@@ -630,8 +635,12 @@ public final class PassThrough implements OriginListener {
 
         @Override
         public void end(Fields trailers) {
-            if (bodyStream == null && changes.needsBody(request)) {
-                requestBody = buffer.shortText();
+            if (ends != null) {
+                String whole = bodyStream == null ? buffer.shortText() : null;
+                requestBody =
+                        whole == null
+                                ? ends.toBody()
+                                : new EditPattern.Body(whole, /* isWhole= */ true);
             }
             if (bodyStream != null || !ended) {
                 bodyStream(buffer.declaredLength(trailers)).end(trailers);

@@ -101,6 +101,8 @@ public final class Invalidator {
         URL,
         /** The origin announced a change that any visitor can make. */
         ANONYMOUS,
+        /** A write may have been an edit, but a visitor may also have forged its credentials. */
+        UNVERIFIED,
         /** The origin announced a change by a signed-in visitor, or a poll has found one. */
         EDITOR,
         /** An application's purge request failed, and the application is unlikely to repeat it. */

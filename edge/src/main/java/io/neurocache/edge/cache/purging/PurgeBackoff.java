@@ -13,6 +13,7 @@ import java.time.Duration;
  */
 final class PurgeBackoff {
     private static final int BURST = 10;
+    private static final Duration SLOWEST_GAP = Duration.ofMinutes(5);
 
     private final long minGapNanos;
     private final long maxGapNanos;
@@ -28,7 +29,12 @@ final class PurgeBackoff {
 
     /** Returns a backoff for purges that any visitor may be able to cause. */
     static PurgeBackoff forAnonymous(long nowNanos) {
-        return new PurgeBackoff(Duration.ofSeconds(10), Duration.ofMinutes(5), nowNanos);
+        return new PurgeBackoff(Duration.ofSeconds(10), SLOWEST_GAP, nowNanos);
+    }
+
+    /** Returns a backoff that goes straight from the burst to one purge every five minutes. */
+    static PurgeBackoff forUnverified(long nowNanos) {
+        return new PurgeBackoff(SLOWEST_GAP, SLOWEST_GAP, nowNanos);
     }
 
     /**

@@ -54,7 +54,9 @@ import org.slf4j.LoggerFactory;
  * that {@code purge-after} does not cover. Repeated purges of the same key, prefix or tag are
  * merged and delayed, but never skipped. Anonymous visitors have a separate {@link PurgeBackoff}
  * that grows to minutes, so that they can neither keep the pages expired nor delay an editor's
- * purge. A client that makes changes too often gets that backoff too.
+ * purge. A client that makes changes too often gets that backoff too. Writes that match {@link
+ * Effect#EXPIRE_SPARINGLY} share a third backoff, so that forging them delays no other purge.
+ * {@link VerifiedEditors} are exempt from it.
  *
  * <p>This class is thread-safe.
  */
@@ -64,7 +66,7 @@ public final class WritePurges implements ChangeDetector {
     private static final long MAX_WAIT_MILLIS = 5_000;
     private static final long MAX_POLL_MILLIS = 100;
 
-    /** The wait under {@link Effect#EXPIRE_FOR_GUESTS}, which is enough for a healthy cluster. */
+    /** The wait after an entry that matches many writes, which is enough for a healthy cluster. */
     private static final long BRIEF_WAIT_MILLIS = 250;
 
     /** The shortest average interval between changes that a signed-in visitor may sustain. */
@@ -107,6 +109,7 @@ public final class WritePurges implements ChangeDetector {
     private final Invalidator invalidator;
     private final Supplier<Routes> routes;
     private final SteadyClock clock;
+    private final VerifiedEditors verified = new VerifiedEditors();
 
     // These fields are guarded by this. The maps are ordered from least to most recently used.
     private final SequencedMap<Change, Repeats> recent = new LinkedHashMap<>();
@@ -135,11 +138,34 @@ public final class WritePurges implements ChangeDetector {
 
     @Override
     public @Nullable Purges responded(
-            Exchange exchange, CacheRequest request, @Nullable String body, ResponseHead response) {
-        var write = new EditPattern.Write(exchange.request(), body, response);
-        Effect effect = effectOf(exchange, request, write);
-        List<PurgeTicket> tickets = startPurges(exchange, request, response, effect);
-        long maxMillis = effect == Effect.EXPIRE_FOR_GUESTS ? BRIEF_WAIT_MILLIS : MAX_WAIT_MILLIS;
+            Exchange exchange, CacheRequest request, EditPattern.Body body, ResponseHead response) {
+        RequestHead head = exchange.request();
+        for (String target : Invalidation.targets(head, response)) {
+            for (String name : routes.get().keysOf("//" + head.authority() + target)) {
+                invalidator.invalidate(exchange, name);
+            }
+        }
+        if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
+            return null;
+        }
+        EditPattern entry =
+                entryFor(exchange, request, new EditPattern.Write(head, body, response));
+        Effect effect = entry == null ? null : entry.effect();
+        if (entry != null && effect == Effect.VERIFY_EDITOR) {
+            verified.add(hostOf(request), entry.matchingCookies(head));
+        }
+        // These two effects leave alone whatever the origin announces itself.
+        boolean isSeparate = effect == Effect.VERIFY_EDITOR || effect == Effect.EXPIRE_SPARINGLY;
+        List<PurgeTicket> tickets =
+                new ArrayList<>(
+                        startPurges(exchange, request, response, isSeparate ? null : effect));
+        long maxMillis =
+                effect == Effect.EXPIRE_FOR_GUESTS || tickets.isEmpty()
+                        ? BRIEF_WAIT_MILLIS
+                        : MAX_WAIT_MILLIS;
+        if (effect == Effect.EXPIRE_SPARINGLY) {
+            tickets.addAll(expireSparingly(exchange, request));
+        }
         return tickets.isEmpty() ? null : done -> await(exchange, tickets, maxMillis, done);
     }
 
@@ -150,20 +176,10 @@ public final class WritePurges implements ChangeDetector {
             ResponseHead response,
             @Nullable Effect effect) {
         RequestHead head = exchange.request();
-        for (String target : Invalidation.targets(head, response)) {
-            for (String name : routes.get().keysOf("//" + head.authority() + target)) {
-                invalidator.invalidate(exchange, name);
-            }
-        }
-        if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
-            return List.of();
-        }
         List<String> paths =
-                switch (effect) {
-                    case null -> Invalidation.announcedPaths(head, response);
-                    case EXPIRE_SITE -> List.of("/*");
-                    case EXPIRE, EXPIRE_FOR_GUESTS, EXPIRE_SOON, REFRESH_SOON -> List.of();
-                };
+                effect == null
+                        ? Invalidation.announcedPaths(head, response)
+                        : effect == Effect.EXPIRE_SITE ? List.of("/*") : List.of();
         List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
         if (effect != null && effect != Effect.EXPIRE_SITE) {
             groups.add(CacheGroups.PAGES);
@@ -178,16 +194,43 @@ public final class WritePurges implements ChangeDetector {
                 .toList();
     }
 
-    /** Returns the effect of the first entry of {@code purge-after} that matches, if any. */
-    private static @Nullable Effect effectOf(
+    /**
+     * Expires the pages after a write that may be forged. Only a verified editor's write is exempt
+     * from the backoff.
+     */
+    private List<PurgeTicket> expireSparingly(Exchange exchange, CacheRequest request) {
+        long now = clock.nanoTime();
+        boolean isExempt = verified.admit(hostOf(request), exchange.request().fields(), now);
+        var cause = isExempt ? Invalidator.Cause.EDITOR : Invalidator.Cause.UNVERIFIED;
+        Object client = exchange.visitor().client();
+        return authoritiesOfSite(CacheKey.authority(request.key())).stream()
+                .map(authority -> CacheGroups.tag(authority, CacheGroups.PAGES))
+                .distinct()
+                .map(tag -> new Change(Purge.Target.TAGS, tag, Purge.Mode.INVALIDATE, cause))
+                .map(change ->
+                        isExempt
+                                ? invalidator.purge(exchange.eventLoop(), client, change)
+                                : purge(exchange, change, Effect.EXPIRE_SPARINGLY, now))
+                .toList();
+    }
+
+    /** Returns the requested host without its port, which a client could make up. */
+    private static String hostOf(CacheRequest request) {
+        return HostMap.normalized(CacheKey.authority(request.key()));
+    }
+
+    /** Returns the first entry of {@code purge-after} that matches, if any. */
+    private static @Nullable EditPattern entryFor(
             Exchange exchange, CacheRequest request, EditPattern.Write write) {
         for (EditPattern edit : editPatterns(request)) {
-            Effect effect = edit.effectOf(write);
-            if (effect != null
-                    && (effect != Effect.EXPIRE_FOR_GUESTS || isSignedIn(exchange, request))
+            boolean needsLogin =
+                    edit.effect() == Effect.EXPIRE_FOR_GUESTS
+                            || edit.effect() == Effect.EXPIRE_SPARINGLY;
+            if (edit.matches(write)
+                    && (!needsLogin || isSignedIn(exchange, request))
                     && !Invalidation.isCanonicalRedirect(
                             write.request(), exchange.visitor().scheme(), write.response())) {
-                return effect;
+                return edit;
             }
         }
         return null;
@@ -332,13 +375,13 @@ public final class WritePurges implements ChangeDetector {
     }
 
     /**
-     * Returns the ticket that a client gets for a delayed purge. Anonymous visitors do not wait for
-     * such a purge, because every comment on a busy site would then take seconds. Neither do
-     * writers whose purge is only for the sake of guests.
+     * Returns the ticket that a client gets for a delayed purge. Only editors wait for such a
+     * purge, because every comment on a busy site would otherwise take seconds. They do not wait if
+     * the purge is only for the sake of guests.
      */
     private static PurgeTicket ticketForClient(
             Change change, @Nullable Effect effect, PurgeTicket delayed) {
-        if (change.cause() != Invalidator.Cause.ANONYMOUS && effect != Effect.EXPIRE_FOR_GUESTS) {
+        if (change.cause() == Invalidator.Cause.EDITOR && effect != Effect.EXPIRE_FOR_GUESTS) {
             return delayed;
         }
         PurgeTicket ticket = new PurgeTicket();
@@ -351,9 +394,13 @@ public final class WritePurges implements ChangeDetector {
         if (repeats == null) {
             repeats =
                     new Repeats(
-                            change.cause() == Invalidator.Cause.ANONYMOUS
-                                    ? PurgeBackoff.forAnonymous(nowNanos)
-                                    : new PurgeBackoff(EDITOR_INTERVAL, EDITOR_INTERVAL, nowNanos));
+                            switch (change.cause()) {
+                                case ANONYMOUS -> PurgeBackoff.forAnonymous(nowNanos);
+                                case UNVERIFIED -> PurgeBackoff.forUnverified(nowNanos);
+                                case EDITOR, URL, RETRY ->
+                                        new PurgeBackoff(
+                                                EDITOR_INTERVAL, EDITOR_INTERVAL, nowNanos);
+                            });
         }
         recent.putLast(change, repeats);
         if (recent.size() > MAX_PACED_NAMES) {

@@ -1,6 +1,7 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * anything in the request.
  *
  * <p>An entry must match for certain, so that a visitor cannot pass for an editor. Its exceptions
- * apply if they may match. A body that cannot be read may contain anything.
+ * apply if they may match. A body that cannot be read may contain anything, except under {@link
+ * Effect#EXPIRE_SPARINGLY}, where a missed edit would do more harm than a forged one.
  *
  * <p>Instances are immutable and thread-safe.
  */
@@ -59,6 +61,10 @@ public final class EditPattern {
     /** Matches encoded slashes and brackets, which mean the same in a query as plain ones. */
     private static final Pattern NEEDLESS_ESCAPE = Pattern.compile("(?i)%(2F|5B|5D)");
 
+    /** Matches the name of a field in a multipart form, and the first line of its value. */
+    private static final Pattern MULTIPART_FIELD =
+            Pattern.compile("; name=\"([^\"\r]*+)\"\r\n\r\n([^\r&]*+)");
+
     /** What an edit does to the site's cached responses, which are kept for an outage. */
     public enum Effect {
         /** Expires the pages, and leaves the static files alone. */
@@ -75,16 +81,33 @@ public final class EditPattern {
          * get the cached pages, so the response hardly waits for the purge.
          */
         EXPIRE_FOR_GUESTS,
+        /**
+         * Works like {@link #EXPIRE} for a short burst of writes with credentials, and then at most
+         * every five minutes. It is meant for broad entries that forged credentials can satisfy.
+         */
+        EXPIRE_SPARINGLY,
         /** Expires the pages and the static files. */
-        EXPIRE_SITE
+        EXPIRE_SITE,
+        /**
+         * Expires nothing, but shows that the entry's cookies belong to an editor, whose writes
+         * then get a much larger burst under {@link #EXPIRE_SPARINGLY}.
+         */
+        VERIFY_EDITOR
     }
 
     /**
-     * A request and its response.
+     * What the node has kept of a request's body.
      *
-     * @param requestBody one character for each byte, or null if the body was not read
+     * @param text the kept bytes, with one character for each
+     * @param isWhole whether the text is the entire body
      */
-    public record Write(RequestHead request, @Nullable String requestBody, ResponseHead response) {}
+    public record Body(String text, boolean isWhole) {
+        /** A body of which nothing is known. */
+        public static final Body UNREAD = new Body("", false);
+    }
+
+    /** A request and its response. */
+    public record Write(RequestHead request, Body body, ResponseHead response) {}
 
     private final List<String> methods;
     private final List<Glob> paths;
@@ -120,7 +143,14 @@ public final class EditPattern {
                         "each entry of \"%s\" requires the \"status\" of a successful edit"
                                 .formatted(key));
             }
-            patterns.add(new EditPattern(entry));
+            var pattern = new EditPattern(entry);
+            if (pattern.effect == Effect.VERIFY_EDITOR && !entry.names().contains(COOKIE)) {
+                from.addAtKey(
+                        key,
+                        "an entry with \"then: verify-editor\" requires the \"cookie\" that holds"
+                                + " the login");
+            }
+            patterns.add(pattern);
         }
         return List.copyOf(patterns);
     }
@@ -134,34 +164,67 @@ public final class EditPattern {
         return Integer.valueOf(text);
     }
 
-    /** Returns the effect of a write, or null if this entry does not match it. */
-    public @Nullable Effect effectOf(Write write) {
+    public Effect effect() {
+        return effect;
+    }
+
+    /** Returns those of a request's cookies that this entry lists, as {@code name=value}. */
+    public List<String> matchingCookies(RequestHead request) {
+        return Tokens.cookies(request.fields()).stream()
+                .filter(cookie ->
+                        matchesAny(
+                                cookies,
+                                request.withFields(Fields.of("Cookie", cookie)),
+                                Match.LITERAL))
+                .toList();
+    }
+
+    /** Returns whether a request and its response meet all conditions of this entry. */
+    public boolean matches(Write write) {
         if (!statuses.contains(write.response.status())
                 || !matchesRequest(write.request)
                 || !hasAllHeaders(write.request.withFields(write.response.fields()))) {
-            return null;
+            return false;
         }
-        RequestHead form = formAsQuery(write.request, write.requestBody);
-        boolean isEdit =
-                allows(bodyFields, form, Match.CERTAIN)
-                        && (exceptions == null || !exceptions.matchesAnyPart(write, form));
-        return isEdit ? effect : null;
+        RequestHead form =
+                effect == Effect.EXPIRE_SPARINGLY
+                        ? knownFieldsAsQuery(write.request, write.body.text)
+                        : formAsQuery(write.request, write.body);
+        return allows(bodyFields, form, Match.CERTAIN)
+                && (exceptions == null || !exceptions.matchesAnyPart(write, form));
     }
 
     /**
      * Returns a request whose query holds the fields of a URL-encoded body, or null if the body was
-     * not read or has another type.
+     * not read in full or has another type.
      */
-    private static @Nullable RequestHead formAsQuery(RequestHead request, @Nullable String body) {
-        if (body == null) {
-            return null;
-        }
+    private static @Nullable RequestHead formAsQuery(RequestHead request, Body body) {
+        return body.isWhole && (isUrlEncoded(request) || body.text.isEmpty())
+                ? request.withTarget("/?" + unescaped(body.text))
+                : null;
+    }
+
+    /**
+     * Returns a request whose query holds the fields that appear in the kept part of a URL-encoded
+     * or multipart form.
+     */
+    private static RequestHead knownFieldsAsQuery(RequestHead request, String text) {
+        String fields =
+                isUrlEncoded(request)
+                        ? unescaped(text)
+                        : MULTIPART_FIELD
+                                .matcher(text)
+                                .results()
+                                .map(field -> field.group(1) + "=" + field.group(2))
+                                .collect(Collectors.joining("&"));
+        return request.withTarget("/?" + fields);
+    }
+
+    private static boolean isUrlEncoded(RequestHead request) {
         String declared = Objects.requireNonNullElse(request.fields().first("Content-Type"), "");
         String type = Tokens.lower(Tokens.trim(declared.split(";", 2)[0]));
-        boolean isForm =
-                (type.isEmpty() || type.equals("application/x-www-form-urlencoded"))
-                        && !request.fields().contains("Content-Encoding");
-        return isForm || body.isEmpty() ? request.withTarget("/?" + unescaped(body)) : null;
+        return (type.isEmpty() || type.equals("application/x-www-form-urlencoded"))
+                && !request.fields().contains("Content-Encoding");
     }
 
     private static String unescaped(String text) {

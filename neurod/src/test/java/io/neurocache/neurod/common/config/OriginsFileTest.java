@@ -48,6 +48,14 @@ final class OriginsFileTest {
         return errors(text.getBytes(UTF_8));
     }
 
+    @Test
+    void anEntryThatVerifiesEditorsMustNameTheirCookie() throws Exception {
+        String site = "{ origin: 'http://a', purge-after: [{ status: 200, then: verify-editor }] }";
+
+        assertThat(errors("sites: { example.com: " + site + " }").toString())
+                .contains("requires the \"cookie\"");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
