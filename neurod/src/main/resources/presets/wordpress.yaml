@@ -134,7 +134,8 @@ purge-after:
   - { path: "**/wp-admin/*.php", method: GET, query: "*nonce", cookie: "wp-settings-time-*", status: [302, 303],
       unless: { query: action=-1, response-header: "Location=*wp-login.php*" }, then: expire-sparingly }
   # Only editors can open these screens, so a stranger cannot forge a write with the same login cookie.
+  # Subscribers get status 200 for post-quickdraft-save, in which they can hide markup but not the hyphens.
   - { path: "{,*/}wp-admin/{post,post-new,edit,upload,plugins,themes,options-general}.php", method: GET,
       cookie: "wordpress_logged_in_*", status: 200, response-header: [Referrer-Policy, "Expires=*1984*"],
-      unless: { path: "**.php/?**", query: ["{wc-*,rest_route}", "action=post-*"],
+      unless: { path: "**.php/?**", query: ["{wc-*,rest_route}", "action=*-*"],
                 response-header: "Link=*api.w.org*" }, then: verify-editor }

@@ -265,7 +265,7 @@ class EditsTest {
                     /wp-admin/edit.php                             | wordpress_logged_in_1=y; wp-settings-time-1=1 | 200 | AJAX                                | 10
                     /wp-admin/edit.php                             | wordpress_logged_in_1=x                       | 302 | AJAX ++ Location: /wp-login.php     | 10
                     /wp-admin/profile.php                          | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
-                    /wp-admin/post.php?action=post-quickdraft-save | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
+                    /wp-admin/post.php?action=%2500post%2Dquick    | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
                     /wp-login.php/wp-admin/edit.php                | wordpress_logged_in_1=x                       | 200 | AJAX                                | 10
                     /x/wp-admin/edit.php?page_id=7                 | wordpress_logged_in_1=x                       | 200 | AJAX ++ Link: <a>; rel="api.w.org"  | 10
                     """)
