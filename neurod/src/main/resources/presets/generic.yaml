@@ -1,7 +1,8 @@
 application: Any application
 summary: >-
   Pages are cached for a minute for visitors without a session, even if they are marked private or
-  set a cookie. Pages with a form pass through. A signed-in visitor's write expires the pages.
+  set a cookie. Pages with a form or a random value pass through. A signed-in visitor's write
+  expires the pages.
 
 sharing: guest-pages
 # The lifetime is short, because changes that do not pass through the node expire nothing.

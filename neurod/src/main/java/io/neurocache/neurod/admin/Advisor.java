@@ -264,13 +264,17 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                             "Pages with a CSRF token pass through for an hour, because guests'"
                                     + " writes were rejected",
                             UnfitPages.FOR_CSRF_TOKEN);
-            case INCOMPLETE -> new Advice("Pages end without </html>", UnfitPages.FOR_INCOMPLETE);
+            case INCOMPLETE ->
+                    new Advice(
+                            "Pages are cut off before their </html>, or cannot be read",
+                            UnfitPages.FOR_INCOMPLETE);
             case NODE_REFUSED ->
                     new Advice(
                             "The origin refuses the node's own request",
                             "This is correct for a page that only some visitors may see. If the"
                                 + " page is for everyone, exempt the address 192.88.99.1 and the"
-                                + " user agent NeuroCache from rate limits, bans and bot filters.");
+                                + " user agent NeuroCache from rate limits, bans, bot filters and"
+                                + " hotlink protection.");
             case RULE ->
                     new Advice(
                             "The rule for " + name + " bypasses the cache",

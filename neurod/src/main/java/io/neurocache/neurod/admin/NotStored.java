@@ -231,7 +231,8 @@ final class NotStored {
             case UNLIKE_VISITORS ->
                     "The node's own request keeps getting something other than what visitors get,"
                             + " such as a firewall's challenge or a placeholder.";
-            case INCOMPLETE -> "The page ends without </html>, so it has probably been cut off.";
+            case INCOMPLETE ->
+                    "The page is cut off before its </html>, or the node could not read all of it.";
             case RANDOM_VALUE -> "The page has " + UnfitPages.randomValue(textBefore(report)) + ".";
             case FORM -> "The page has a form or a link that may need the visitor's session.";
             case CSRF_TOKEN ->
@@ -314,11 +315,7 @@ final class NotStored {
                                     + " origin specify a lifetime:");
             case UNCONFIRMED ->
                     Change.of("Open the page in a browser, and the node will try to store it.");
-            case UNMARKED, UNLIKE_VISITORS ->
-                    Change.of(
-                            "Have the origin treat the node's own requests like a visitor's. They"
-                                + " come from 192.88.99.1, have the user agent NeuroCache, and have"
-                                + " no Referer.");
+            case UNMARKED, UNLIKE_VISITORS -> Change.of(UnfitPages.FOR_OTHER_RESPONSE);
             case INCOMPLETE -> Change.of(UnfitPages.FOR_INCOMPLETE);
             case RANDOM_VALUE ->
                     Advisor.forUrl(report)

@@ -360,6 +360,44 @@ class UnfitPagesTest {
         assertThat(rig.edge().originRefusals()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'preset: generic, stale-while-revalidate: 1d', Server: a, Accept",
+        "'stale-while-revalidate: 1d', '" + OLD + "', Accept",
+        "preset: wordpress, Server: a, Accept",
+        "preset: none, 'Cache-Control: public, max-age=60, stale-while-revalidate=86400',"
+                + " Authorization"
+    })
+    void aRedesignEndsTheStaleWindowOfTheOldPage(
+            String settings, String header, String visitorsHeader) throws Exception {
+        start(settings);
+        answer = _ -> ok(FakeOrigin.lines(HTML, header), PAGE);
+        visit(2, visitorsHeader, "*/*");
+        rig.pass(Duration.ofHours(2));
+        answer = _ -> ok(FakeOrigin.lines(HTML, header), REDESIGN);
+        assertThat(visit(1, visitorsHeader, "*/*")).containsOnly(PAGE);
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(visit(2, visitorsHeader, "*/*")).containsOnly(REDESIGN);
+        assertThat(status(visitorsHeader, "*/*")).contains("; hit");
+    }
+
+    @Test
+    void variantsThatDifferAreAllStoredWithoutAnAlarm() throws Exception {
+        start("");
+        answer =
+                request ->
+                        ok(IMAGE + "\r\nVary: X-Format", "pixels as " + request.field("X-Format"));
+        for (int round = 0; round < 4; round++) {
+            for (String format : List.of("avif", "webp", "jpeg")) {
+                assertThat(visit(1, "X-Format", format)).containsOnly("pixels as " + format);
+            }
+        }
+        for (String format : List.of("avif", "webp", "jpeg")) {
+            assertThat(status("X-Format", format)).contains("; hit");
+        }
+        assertThat(rig.edge().originRefusals()).isEmpty();
+    }
+
     @Test
     void aDeploymentWithNewHashesIsNotTakenForASession() throws Exception {
         start(GENERIC);
@@ -461,6 +499,45 @@ class UnfitPagesTest {
         rig.pass(Duration.ofMinutes(2));
         assertThat(status()).contains("; hit");
         assertThat(rig.edge().pageProblems()).isEmpty();
+    }
+
+    @Test
+    void signedInVisitorsShareAnImageUnderAPreset() throws Exception {
+        start("preset: wordpress");
+        answer = _ -> ok(IMAGE, "photo");
+        rig.visitTwice("/photo.jpg", "Cookie", "wordpress_logged_in_1=a");
+        assertThat(EdgeRig.status(rig.get("/photo.jpg", "Cookie", "wordpress_logged_in_1=b")))
+                .contains("; hit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'" + OLD + "', preset: none, true",
+        "Server: a, 'preset: generic, prefetch: on', false"
+    })
+    void anOperatorCanPrefetchAnUnvisitedPageUnlessItIsAGuestPage(
+            String header, String settings, boolean isStored) throws Exception {
+        start(settings);
+        answer = _ -> ok(FakeOrigin.lines(HTML, header), PAGE);
+        rig.edge().prefetch(List.of(url()));
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(senders).containsExactly("node");
+        assertThat(status().contains("; hit")).isEqualTo(isStored);
+    }
+
+    @Test
+    void aPageThatIsTooLargeToReadIsNotStored() throws Exception {
+        start("preset: wordpress");
+        answer =
+                _ ->
+                        response(
+                                200,
+                                MARKED + "\r\nContent-Encoding: gzip",
+                                gzip(PAGE + " ".repeat(4 << 20)));
+        for (int i = 0; i < 3; i++) {
+            assertThat(status("Accept-Encoding", "gzip")).doesNotContain("; hit", "stored");
+        }
+        assertThat(explain().code()).isEqualTo("incomplete");
     }
 
     @Test

@@ -299,7 +299,7 @@ class OwnRequestsTest {
             throws IOException {
         answer(200, STYLE);
         toNode = response(200, headers, "form");
-        assertThat(visit(5, "/a.css", SIGNED_IN)).doesNotContain("form");
+        assertThat(visit(5, "/a.css", SIGNED_IN).split(" ")).hasSize(5).containsOnly("visitor");
         // A cacheable page might be an edit, until it has differed from a visitor's response again.
         assertThat(senders).filteredOn("node"::equals).hasSize(attempts);
     }

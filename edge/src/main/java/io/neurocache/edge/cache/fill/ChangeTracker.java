@@ -93,14 +93,19 @@ public final class ChangeTracker {
     }
 
     /**
-     * Returns the freshness by which to judge a copy. A preset's page loses its stale window once a
-     * refresh has ended without replacing it, so that the next visitor gets the origin's response.
+     * Returns the freshness by which to judge a copy. A copy that only the node's own request can
+     * replace loses its stale window once a refresh has ended without replacing it. The next
+     * visitor then gets the origin's response, which may also confirm a change that the node has
+     * rejected.
      *
      * @param freshness the copy's freshness after any soft purges
+     * @param sender whose request has found the copy
      */
-    public Freshness afterFailedRefresh(ObjectRef object, Freshness freshness) {
-        return freshness.isPresetPage()
+    public Freshness afterFailedRefresh(ObjectRef object, Freshness freshness, Sender sender) {
+        return freshness.staleWhileRevalidateSeconds() > 0
                         && !freshness.isFresh(clock.millis())
+                        && (freshness.isPresetPage()
+                                || !object.head().terms().allowStoringFrom(sender))
                         && unchecked.isClosed(object)
                 ? freshness.withoutStaleWindow()
                 : freshness;

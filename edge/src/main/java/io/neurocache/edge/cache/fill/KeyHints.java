@@ -351,7 +351,10 @@ public final class KeyHints {
             case INCOMPLETE -> awaitVisitor(replacement, AFTER_ERROR, "", defect);
             case UNMARKED, UNLIKE_VISITORS ->
                     awaitVisitor(
-                            replacement, AFTER_ERROR, "a response unlike its visitors'", defect);
+                            replacement,
+                            AFTER_ERROR,
+                            "a different response than visitors get",
+                            defect);
             case RANDOM_VALUE, CSRF_TOKEN, REDIRECT_LOOP ->
                     awaitVisitor(replacement, pauseAfter(replacement), "", defect);
             case null, default ->

@@ -201,7 +201,8 @@ final class FormFinder {
 
     /**
      * Returns whether a page repeats the value of its session cookie. Servlet containers put it
-     * into every link, for example, so all readers of a copy would share one session.
+     * into every link, for example, so all readers of a copy would share one session. Unlike {@link
+     * RandomValues}, this also covers the headers, and no setting can override it.
      */
     private static boolean repeatsSession(Fields response, String html) {
         Fields others = response.without(line -> line.isNamed("Set-Cookie"));

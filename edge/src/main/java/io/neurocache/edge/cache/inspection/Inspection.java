@@ -250,7 +250,7 @@ final class Inspection {
             return Label.NONE;
         }
         if (!sample.defect().equals(Label.NONE) || !isConfirmed(sample.render())) {
-            return history.reject(key, sample);
+            return history.reject(key, variant(), sample);
         }
         history.accept(key, sample.render());
         problems.accepted(route.site(), request.key());
@@ -260,7 +260,7 @@ final class Inspection {
     /** Returns whether a render matches something that visitors have got. */
     private boolean isConfirmed(Render render) {
         Render reference = history.reference(key);
-        if (reference != null && render.matches(reference)) {
+        if (matches(render, reference) || matches(render, history.reference(variant()))) {
             return true;
         }
         Render stored = storedRender();
@@ -276,6 +276,17 @@ final class Inspection {
                     case Render.Image _ -> isUnvisited;
                     case Render.Page page -> page.hasMarks() || (isUnvisited && !mayBeGuestPage);
                 };
+    }
+
+    private static boolean matches(Render render, @Nullable Render reference) {
+        return reference != null && render.matches(reference);
+    }
+
+    /** Identifies the node's own request, which has only the headers that select its variant. */
+    private String variant() {
+        var headers = new StringBuilder();
+        request.head().fields().forEach((name, value) -> headers.append(name).append(value));
+        return key + ' ' + headers.toString().hashCode();
     }
 
     /**

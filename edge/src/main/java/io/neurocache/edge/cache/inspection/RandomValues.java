@@ -64,6 +64,9 @@ final class RandomValues {
     private static final Pattern NAME_ATTRIBUTE =
             Pattern.compile("(?i)\\b(?:name|property)\\s*+=\\W{0,4}+([^\\s\"'\\\\>]++)");
 
+    private static final Pattern HIDDEN_INPUT =
+            Pattern.compile("(?is)input\\b.*\\btype\\s*+=\\W{0,4}+hidden");
+
     private static final Pattern CLAUSE_END = Pattern.compile("[<,;{\\n]");
 
     private final String html;
@@ -186,13 +189,13 @@ final class RandomValues {
         String name = words.substring(words.lastIndexOf(' ') + 1);
         if (!name.equalsIgnoreCase("content") && !name.equalsIgnoreCase("value")) {
             // A leading underscore is not part of a word, but is all that marks Laravel's token.
-            return before.contains("_" + name) ? "_" + name : name;
+            return before.startsWith("_", before.lastIndexOf(name) - 1) ? "_" + name : name;
         }
         String tag = tagAround(html, value);
         Matcher attribute = NAME_ATTRIBUTE.matcher(tag);
         String field = attribute.find() ? attribute.group(1) : "";
-        // The rules for forms decide about a field that they take for a CSRF token.
-        return tag.regionMatches(true, 0, "input", 0, 5) && FormFinder.isTokenField(field)
+        // The rules for forms decide about a hidden field that they take for a CSRF token.
+        return HIDDEN_INPUT.matcher(tag).lookingAt() && FormFinder.isTokenField(field)
                 ? "csrf"
                 : field;
     }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * next visitor's response decides. If it matches, the page has changed and is stored on the next
  * request. If it differs again, the page has a random value or the node gets a page of its own.
  *
- * <p>Anything may be forgotten at any time. That costs a miss, but never lets a response be stored
- * without a comparison.
+ * <p>Anything may be forgotten at any time. That costs a miss, but never lets a guest page be
+ * stored without a comparison.
  */
 final class RenderHistory {
     /** How many differences in a row show that they are not caused by an edit. */
@@ -50,7 +50,9 @@ final class RenderHistory {
     /** The recent history of a URL that cannot be stored at the moment. */
     private static final class Doubt {
         @Nullable Render last;
-        boolean isLastFromNode;
+
+        /** The variant for which the node got the last render, or null if a visitor got it. */
+        @Nullable String nodeVariant;
 
         /** How many answers in a row have shown that the node gets something else. */
         int disagreements;
@@ -91,10 +93,15 @@ final class RenderHistory {
     /** Records the response to a visitor's request. */
     synchronized void visitorGot(String key, Sample sample) {
         Doubt doubt = doubtAbout(key);
-        if (doubt.isLastFromNode && doubt.last != null) {
-            doubt.disagreements = doubt.last.matches(sample.render) ? 0 : doubt.disagreements + 1;
+        if (doubt.nodeVariant != null && doubt.last != null) {
+            boolean isConfirmed = doubt.last.matches(sample.render);
+            doubt.disagreements = isConfirmed ? 0 : doubt.disagreements + 1;
+            if (isConfirmed) {
+                // Visitors of other variants may replace the URL's reference before the next try.
+                setReference(doubt.nodeVariant, sample.render);
+            }
         }
-        doubt.isLastFromNode = false;
+        doubt.nodeVariant = null;
         add(key, doubt, sample);
         if (sample.defect.defect() != Reason.INCOMPLETE) {
             setReference(key, sample.render);
@@ -107,11 +114,15 @@ final class RenderHistory {
         setReference(key, render);
     }
 
-    /** Records that the answer to the node's own request is not stored, and returns why. */
-    synchronized Label reject(String key, Sample sample) {
+    /**
+     * Records that the answer to the node's own request is not stored, and returns why.
+     *
+     * @param variant the key under which to remember a visitor's response that confirms the answer
+     */
+    synchronized Label reject(String key, String variant, Sample sample) {
         Doubt doubt = doubtAbout(key);
         boolean isConclusive = doubt.disagreements++ >= CONCLUSIVE;
-        doubt.isLastFromNode = true;
+        doubt.nodeVariant = variant;
         add(key, doubt, sample);
         if (!doubt.defect.equals(Label.NONE)) {
             return doubt.defect;
@@ -142,7 +153,8 @@ final class RenderHistory {
         doubt.values = hasChanged ? sample.values.hashes() : new int[0];
         doubt.last = sample.render;
         if (hasChanged || doubt.disagreements > 0 || !doubt.defect.equals(Label.NONE)) {
-            doubts.put(key, doubt, DOUBT_BYTES + Integer.BYTES * doubt.values.length);
+            doubts.put(
+                    key, doubt, DOUBT_BYTES + key.length() + Integer.BYTES * doubt.values.length);
         } else {
             doubts.remove(key);
         }

@@ -117,6 +117,8 @@ class RandomValuesTest {
                 "<script>{\"token\":\"@\"}</script>",
                 "<script>session_token = '@'</script>",
                 "<meta name=\"api_token\" content=\"@\">",
+                "<script>{\"csrf_token\":\"short\",\"token\":\"@\"}</script>",
+                "<input readonly name=share_token value=@>",
                 "<p>About CSRF @"
             })
     void aValueNearATokenOrANonceStillCounts(String page) {

@@ -50,12 +50,12 @@ final class TrafficCheck {
             "Check the origin server and the network path to it. Stale pages are served for as long"
                     + " as stale-if-error allows.";
 
-    private final Edge edge;
     private static final String MAINTENANCE_HINT =
             "An origin is sending a maintenance page (status 503 with Retry-After), which visitors"
                     + " get until you reopen the site. If no site is meant to be closed, run"
                     + " neuroctl cache origins to see which origin it is.";
 
+    private final Edge edge;
     private final RecentErrors clientErrors = new RecentErrors();
     private final RecentErrors maintenancePages = new RecentErrors();
     private final Map<OriginAddress, RecentErrors> originErrors = new HashMap<>();
@@ -121,8 +121,8 @@ final class TrafficCheck {
                 refusal.site(),
                 "The origin of %s serves visitors but refuses the node's own requests from %s, so some of its responses are not cached."
                         .formatted(HostMap.inWords(refusal.site()), address),
-                "The node got %s for %s. Exempt the address %s and the user agent NeuroCache from rate limits, bans and bot filters, but do not give them access to restricted pages. If only some visitors may see this URL, set cache: off for it instead."
-                        .formatted(refusal.answer(), refusal.url(), address));
+                "The node got %s for %s. %s If only some visitors may see this URL, set cache: off for it instead."
+                        .formatted(refusal.answer(), refusal.url(), UnfitPages.FOR_OTHER_RESPONSE));
     }
 
     /** Describes a problem with a site's pages, and says how to solve it. */
@@ -164,7 +164,9 @@ final class TrafficCheck {
             case INCOMPLETE ->
                     Kind.PAGE_INCOMPLETE.about(
                             site,
-                            notCached + "ends without </html>. Other pages may be affected too.",
+                            notCached
+                                    + "is cut off before its </html>, or the node could not read"
+                                    + " all of it.",
                             UnfitPages.FOR_INCOMPLETE);
             case RANDOM_VALUE -> {
                 String command = UnfitPages.commandToAccept(site, page.textBefore());

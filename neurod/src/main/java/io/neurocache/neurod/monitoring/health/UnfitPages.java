@@ -10,8 +10,8 @@ public final class UnfitPages {
     /** What to do about a page that has been cut off. */
     public static final String FOR_INCOMPLETE =
             "Check the application's log for a fatal error. If a minifier removes </html>, have it"
-                    + " keep that tag. A page also counts as incomplete if it is empty, is larger"
-                    + " than 4 MiB, or takes more than 20 seconds to arrive.";
+                    + " keep that tag. The node cannot read a page that is larger than 4 MiB, takes"
+                    + " more than 20 seconds, or has another encoding than gzip.";
 
     /** What to do about a page with a random value. */
     public static final String FOR_RANDOM_VALUE =
@@ -31,6 +31,12 @@ public final class UnfitPages {
                     + " would go round in circles. If the parameter that the redirect adds matters,"
                     + " put it back into the key with an entry such as \"!utm_source\" in"
                     + " ignore-query.";
+
+    /** What to do about an origin that gives the node something else than its visitors. */
+    public static final String FOR_OTHER_RESPONSE =
+            "Exempt the address 192.88.99.1 and the user agent NeuroCache from rate limits, bans,"
+                + " bot filters and hotlink protection, but do not give them access to restricted"
+                + " pages.";
 
     private UnfitPages() {}
 
