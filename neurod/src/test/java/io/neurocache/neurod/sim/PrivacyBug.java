@@ -48,7 +48,7 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            1046,
+            1514,
             "edge/cache/fill/ResponseRules.java",
             "mayResume = [terms.allowStoringFrom(request.sender())];",
             "true"),
@@ -102,8 +102,8 @@ enum PrivacyBug implements SimulatedBug {
     ERROR_FOR_THE_NODE_IS_AN_OUTAGE(
             2,
             "edge/cache/fill/ResponseRules.java",
-            "return [request.terms().mayFallBack()] &&",
-            "false"),
+            "return ([!request.terms().mayFallBack()] ||",
+            "true"),
     CACHEABLE_PAGE_IS_FORGOTTEN(
             2,
             "edge/cache/fill/KeyHints.java",
@@ -114,11 +114,14 @@ enum PrivacyBug implements SimulatedBug {
 
     // The inspection of the answer to the node's own request
     PAGE_THAT_IS_CUT_OFF_IS_STORED(
-            2, "edge/cache/inspection/BodyReader.java", "[isCutOff(text)]", "false"),
+            52, "edge/cache/inspection/BodyReader.java", "[isCutOff(text)]", "false"),
     CHALLENGE_IS_STORED(
-            2, "edge/cache/inspection/Inspection.java", "[!isConfirmed(sample.render())]", "false"),
+            38,
+            "edge/cache/inspection/Inspection.java",
+            "[!isConfirmed(sample.render())]",
+            "false"),
     SESSION_IN_THE_PAGE_IS_STORED(
-            2, "edge/cache/inspection/Render.java", "&& [values == other.values]", "true") {
+            38, "edge/cache/inspection/Render.java", "&& [values == other.values]", "true") {
         @Override
         public void run(long candidate) {
             NodeSimulation.liveWithGenericPreset(candidate, null);
