@@ -226,8 +226,9 @@ final class NotStored {
                     "The node's own request got a page without the application's marks, which"
                             + " probably comes from a firewall.";
             case UNCONFIRMED ->
-                    "The node stores only what it has seen a visitor get. A crawler or a HEAD"
-                            + " request does not count, because it may get something else.";
+                    "The node stores only what it has seen a visitor get. The last request did not"
+                            + " show that, because it came from a bot or another site, or asked for"
+                            + " only a part of the page.";
             case UNLIKE_VISITORS ->
                     "The node's own request keeps getting something other than what visitors get,"
                             + " such as a firewall's challenge or a placeholder.";

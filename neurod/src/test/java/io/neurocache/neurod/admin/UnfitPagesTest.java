@@ -328,20 +328,41 @@ class UnfitPagesTest {
         assertThat(visit(1)).containsOnly("photo");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "User-Agent, Mozilla/5.0 Firefox, Mozilla/5.0 ExampleBot",
+        "User-Agent, Mozilla/5.0 Firefox, curl/8",
+        "Referer, http://127.0.0.1/gallery, https://other.example.com/"
+    })
+    void aClientThatIsTreatedLikeTheNodeDoesNotOverruleAReader(
+            String header, String reader, String other) throws Exception {
+        start("");
+        String headers = header.equals("Referer") ? IMAGE : FakeOrigin.lines(HTML, OLD);
+        answer = request -> ok(headers, reader.equals(request.field(header)) ? PAGE : CHALLENGE);
+        for (int i = 0; i < 4; i++) {
+            assertThat(visit(2, header, reader)).containsOnly(PAGE);
+            rig.pass(Duration.ofSeconds(10));
+            visit(3, header, other);
+        }
+        assertThat(explain().code()).isEqualTo("unconfirmed");
+    }
+
     @Test
-    void aCrawlerThatGetsTheChallengeTooDoesNotConfirmIt() throws Exception {
+    void aPageThatOnlyCrawlersRequestIsStored() throws Exception {
         start(GENERIC);
+        visit(5, "User-Agent", "ExampleBot");
+        assertThat(senders).containsExactly("visitor", "node");
+    }
+
+    @Test
+    void aFileIsNotReplacedByAnAnswerOfAnotherType() throws Exception {
+        start("");
         answer =
                 request ->
-                        ok(HTML, "Firefox".equals(request.field("User-Agent")) ? PAGE : CHALLENGE);
-        visit(3, "User-Agent", "ExampleBot");
-        assertThat(senders).containsOnly("visitor");
-        assertThat(explain().code()).isEqualTo("unconfirmed");
-        for (int i = 0; i < 4; i++) {
-            assertThat(visit(1, "User-Agent", "Firefox")).containsOnly(PAGE);
-            visit(2, "User-Agent", "ExampleBot");
-            rig.pass(Duration.ofSeconds(10));
-        }
+                        isNode(request)
+                                ? ok("Content-Type: text/plain\r\n" + OLD, "blocked")
+                                : ok("Content-Type: text/css\r\n" + OLD, "a{}");
+        assertThat(visit(4)).containsOnly("a{}");
     }
 
     @ParameterizedTest

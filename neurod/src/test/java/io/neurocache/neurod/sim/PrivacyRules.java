@@ -216,9 +216,6 @@ final class PrivacyRules {
             if (rule != null) {
                 world.violated(rule, visit + " gets " + head + " from " + source);
             }
-            if (source.visit() == Application.NO_VISIT && body.endsWith(Application.CUT_OFF)) {
-                world.violated("NoPageThatIsCutOff", visit + " gets " + head + " from " + source);
-            }
             if (!fitsLanguage(visit, source)) {
                 world.violated("RightVariant", visit + " gets " + head + " from " + source);
             }
@@ -229,6 +226,12 @@ final class PrivacyRules {
         }
         if (head.fields().contains("Set-Cookie") && !isFirstToGet) {
             world.violated("PrivateStaysPrivate", visit + " shares the cookie of " + head);
+        }
+        // The headers may have come from a later 304, so only the body's mark counts here.
+        if (body.endsWith(Application.CUT_OFF)
+                && application.source(body.substring(0, Application.WORD_BYTES).strip()).visit()
+                        == Application.NO_VISIT) {
+            world.violated("NoPageThatIsCutOff", visit + " gets " + head);
         }
         if (body.endsWith(Application.CHALLENGE)) {
             world.violated("NoChallengeForTheNode", visit + " gets " + head);

@@ -350,11 +350,7 @@ public final class KeyHints {
             case UNCONFIRMED -> awaitVisitor(replacement, Duration.ZERO, "", Reason.FIRST_VISIT);
             case INCOMPLETE -> awaitVisitor(replacement, AFTER_ERROR, "", defect);
             case UNMARKED, UNLIKE_VISITORS ->
-                    awaitVisitor(
-                            replacement,
-                            AFTER_ERROR,
-                            "a different response than visitors get",
-                            defect);
+                    awaitVisitor(replacement, AFTER_ERROR, OriginRefusals.OTHER_RESPONSE, defect);
             case RANDOM_VALUE, CSRF_TOKEN, REDIRECT_LOOP ->
                     awaitVisitor(replacement, pauseAfter(replacement), "", defect);
             case null, default ->

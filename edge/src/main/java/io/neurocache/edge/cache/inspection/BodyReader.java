@@ -28,6 +28,7 @@ final class BodyReader {
     private static final int MAX_PAGE_BYTES = 4 << 20;
 
     private static final Pattern HTML_START = Pattern.compile("<(?i:html)[\\s>]");
+    private static final Pattern PHP_ERROR = Pattern.compile("(?:Fatal|Parse) error(?:</b>)?: ");
     private static final Pattern SCRIPT_TAG = Pattern.compile("<(/?)(?i:script)\\b");
 
     private final Fields response;
@@ -95,7 +96,10 @@ final class BodyReader {
      * @param length the length of the encoded body in bytes, or -1 if it is unknown
      */
     static Sample unread(Fields response, long length) {
-        Render render = isImage(response) ? Render.Image.of(response, length) : new Render.Other();
+        Render render =
+                isImage(response)
+                        ? Render.Image.of(response, length)
+                        : new Render.Other(MediaTypes.of(response).hashCode());
         return new Sample(render, RandomValues.NONE, Label.NONE);
     }
 
@@ -126,8 +130,8 @@ final class BodyReader {
      */
     static boolean isCutOff(String html) {
         if (!HTML_START.matcher(html).find()) {
-            // A fragment has no end tag, but it has some content.
-            return html.isBlank();
+            // A fragment has no end tag either, but it has content other than an error message.
+            return html.isBlank() || PHP_ERROR.matcher(html).find();
         }
         int end = html.lastIndexOf("</");
         while (end >= 0 && !html.regionMatches(true, end, "</html", 0, "</html".length())) {

@@ -10,6 +10,7 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.GuestPages;
@@ -152,7 +153,7 @@ final class Inspection {
             return null;
         }
         if (!isPage() && !(isImage() && isWhole && isReadable())) {
-            history.visitorGot(key, BodyReader.unread(received.fields(), length));
+            history.visitorGot(key, BodyReader.unread(received.fields(), length), isFromReader());
             return null;
         }
         label = null;
@@ -164,12 +165,27 @@ final class Inspection {
     }
 
     /**
-     * Returns whether a visitor's response shows what the node should get. A crawler's does not,
-     * because a bot filter may treat it like the node. Neither does a part of a page.
+     * Returns whether a visitor's response shows what the node should get. A part of a page does
+     * not. Neither does the response to a bot or a hotlink once an ordinary reader has been seen,
+     * because the origin may treat those like the node.
      */
     private boolean mayConfirm(boolean isWhole) {
-        String userAgent = request.head().fields().first("User-Agent");
-        return (userAgent == null || !Crawlers.matches(userAgent)) && (isWhole || !isPage());
+        return (isWhole || !isPage()) && (isFromReader() || !history.hasReader(key));
+    }
+
+    /**
+     * Returns whether a browser has asked for a page, or for an image in one of the site's pages.
+     */
+    private boolean isFromReader() {
+        Fields sent = request.head().fields();
+        if (isImage()) {
+            String referrer = sent.first("Referer");
+            AbsoluteUrl page = referrer == null ? null : url().resolve(referrer);
+            return (page != null && page.host().equals(url().host()))
+                    || Tokens.has(sent, "Sec-Fetch-Site", "same-site");
+        }
+        String userAgent = Objects.requireNonNullElse(sent.first("User-Agent"), "");
+        return isPage() && userAgent.startsWith("Mozilla/") && !Crawlers.matches(userAgent);
     }
 
     private @Nullable SharingTerms termsOf(ResponseHead response) {
@@ -230,7 +246,7 @@ final class Inspection {
                             : judge(sample);
         } else if (isComplete || body.length == BodyReader.bytesToRead(received.fields())) {
             // Any other response was too slow, for which its visitor may be to blame.
-            history.visitorGot(key, sample);
+            history.visitorGot(key, sample, isFromReader());
         }
         if (mayBeGuestPage) {
             label = guestLabel(isOwn ? Objects.requireNonNull(label) : defectOfVisit(), reader);

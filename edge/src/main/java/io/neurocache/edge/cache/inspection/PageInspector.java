@@ -129,13 +129,13 @@ public final class PageInspector implements CallWrapper {
                 String referrer = sent.first("Referer");
                 AbsoluteUrl page =
                         referrer == null ? null : AbsoluteUrl.of(request.head()).resolve(referrer);
-                if (page != null || sent.contains("Sec-Fetch-Mode")) {
-                    problems.writeRejected(
-                            route.site(),
-                            page == null ? "" : page.target(),
-                            head.status(),
-                            request.caller().client());
-                }
+                problems.writeRejected(
+                        route.site(),
+                        new PageProblems.Write(
+                                page == null ? "" : page.target(),
+                                sent.contains("Sec-Fetch-Mode"),
+                                request.caller().client()),
+                        head.status());
             }
             next.head(head, bodyLength);
         }

@@ -48,15 +48,15 @@ final class RandomValues {
     private static final Pattern OTHER_ESCAPE =
             Pattern.compile("%\\p{XDigit}{2}|&#?\\w{1,8};|\\\\(?:u\\p{XDigit}{4}|[nrt])");
 
-    /** Matches a word and its separators. A group of hexadecimal digits may be part of a UUID. */
-    private static final Pattern WORD =
-            Pattern.compile(
-                    "(?:\\G|[-_/+]++)(?![a-fA-F]++(?![a-zA-Z]))[A-Za-z][a-z]{2,14}+(?:[-_/+]++|$)");
+    private static final String SEPARATORS = "+/-_";
 
     private static final Pattern CSRF_NAME =
             Pattern.compile("(?i)csrf|xsrf|authenticity|verificationtoken|forgery|\\b_token\\b");
 
-    private static final Pattern NONCE_NAME = Pattern.compile("(?i)(?:csp[-_]?)?nonce");
+    private static final Pattern NONCE_NAME = Pattern.compile("(?i)csp[-_]?nonce");
+
+    /** Matches the whole number before the digits of a decimal fraction. */
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("(?<!\\w)\\d++\\.$");
 
     /** Matches the end of the text between a name and its value, as in {@code name": "}. */
     private static final Pattern ASSIGNMENT = Pattern.compile("[=:(,]\\W{0,16}$");
@@ -81,12 +81,12 @@ final class RandomValues {
     private record Value(String text, int start) {
         /** Returns the index after any words at the start, as in {@code chart-3f9a…}. */
         int startOfRandomPart() {
-            Matcher word = WORD.matcher(text);
-            int length = 0;
-            while (word.find() && word.start() == length) {
-                length = word.end();
+            int at = 0;
+            while (at < text.length()
+                    && (isSeparator(text.charAt(at)) || isWord(text, at, endOfPart(text, at)))) {
+                at = Math.max(at + 1, endOfPart(text, at));
             }
-            return start + length;
+            return start + at;
         }
     }
 
@@ -108,8 +108,10 @@ final class RandomValues {
         List<Value> found = find(html);
         Set<String> harmless = new HashSet<>();
         String policies =
-                String.join(" ", response.all("Content-Security-Policy"))
-                        + String.join(" ", response.all("Content-Security-Policy-Report-Only"));
+                (response.all("Content-Security-Policy")
+                                + " "
+                                + response.all("Content-Security-Policy-Report-Only"))
+                        .replace('+', '/');
         find(sent).forEach(value -> harmless.add(value.text));
         boolean hasCsrfToken = false;
         for (Value value : found.subList(0, Math.min(found.size(), MAX_EXAMINED))) {
@@ -117,9 +119,7 @@ final class RandomValues {
             boolean isCsrfToken = CSRF_NAME.matcher(name).find();
             hasCsrfToken |= isCsrfToken;
             if (isCsrfToken
-                    || NONCE_NAME.matcher(name).matches()
-                    || value.text.startsWith("nonce-")
-                    || policies.contains("'nonce-" + value.text)
+                    || isNonce(html, value, name, policies)
                     || isAccepted(html, value, accepted)) {
                 harmless.add(value.text);
             }
@@ -134,36 +134,85 @@ final class RandomValues {
         Matcher otherEscape = OTHER_ESCAPE.matcher(html);
         int start = 0;
         int at = 0;
+        boolean hasEscape = false;
         while (at <= html.length()) {
             char c = at < html.length() ? html.charAt(at) : ' ';
             if (isInValue(c)) {
                 at++;
             } else if (isEscapeAt(escape, c, at, html.length())) {
                 at = escape.end();
+                hasEscape = true;
             } else {
                 if (at - start >= MIN_CHARS) {
-                    String text = ESCAPE.matcher(html.substring(start, at)).replaceAll("/");
+                    String run = html.substring(start, at);
+                    String text = hasEscape ? ESCAPE.matcher(run).replaceAll("/") : run;
                     if (isRandom(text)) {
                         found.add(new Value(text.replace('+', '/'), start));
                     }
                 }
                 at = isEscapeAt(otherEscape, c, at, html.length()) ? otherEscape.end() : at + 1;
                 start = at;
+                hasEscape = false;
             }
         }
         return found;
     }
 
+    /**
+     * Returns whether a run of characters has enough of them in a row that do not form words.
+     * Base64 now and then forms a word by chance, so a word does not end the row if the cases are
+     * mixed.
+     */
     private static boolean isRandom(String text) {
-        List<String> parts = WORD.splitAsStream(text).toList();
-        String rest = String.join("", parts);
-        // Base64 now and then forms a word by chance. Unlike a name with a date, it mixes cases.
-        boolean mixesCases =
-                rest.chars().anyMatch(Character::isUpperCase)
-                        && rest.chars().anyMatch(Character::isLowerCase);
-        return mixesCases
-                ? rest.length() >= MIN_CHARS
-                : parts.stream().anyMatch(part -> part.length() >= MIN_CHARS);
+        int rowStart = -1;
+        int longestRow = 0;
+        int total = 0;
+        boolean hasUpper = false;
+        boolean hasLower = false;
+        int end;
+        for (int start = 0; start < text.length(); start = end + 1) {
+            end = endOfPart(text, start);
+            if (isWord(text, start, end)) {
+                rowStart = -1;
+                continue;
+            }
+            total += end - start + (rowStart < 0 ? 0 : 1);
+            rowStart = rowStart < 0 ? start : rowStart;
+            longestRow = Math.max(longestRow, end - rowStart);
+            for (int at = start; at < end; at++) {
+                hasUpper |= Character.isUpperCase(text.charAt(at));
+                hasLower |= Character.isLowerCase(text.charAt(at));
+            }
+        }
+        return (hasUpper && hasLower ? total : longestRow) >= MIN_CHARS;
+    }
+
+    private static int endOfPart(String text, int start) {
+        int end = start;
+        while (end < text.length() && !isSeparator(text.charAt(end))) {
+            end++;
+        }
+        return end;
+    }
+
+    private static boolean isSeparator(char c) {
+        return SEPARATORS.indexOf(c) >= 0;
+    }
+
+    /** Returns whether a part is cased like a word. Hexadecimal digits may be part of a UUID. */
+    private static boolean isWord(String text, int start, int end) {
+        if (end - start < 3 || end - start >= MIN_CHARS) {
+            return false;
+        }
+        boolean isHexadecimal = true;
+        for (int at = start; at < end; at++) {
+            char c = text.charAt(at);
+            if (at == start ? !Character.isLetter(c) : !Character.isLowerCase(c)) {
+                return false;
+            }
+            isHexadecimal &= Character.digit(c, 16) >= 0;
+        }
+        return !isHexadecimal;
     }
 
     private static boolean isEscapeAt(Matcher escape, char first, int at, int end) {
@@ -173,7 +222,7 @@ final class RandomValues {
 
     /** Returns whether a character occurs in Base64, in its variant for URLs, or in a UUID. */
     static boolean isInValue(char c) {
-        return Tokens.isAlphanumericOr("+/-_", c);
+        return Tokens.isAlphanumericOr(SEPARATORS, c);
     }
 
     /**
@@ -207,6 +256,13 @@ final class RandomValues {
                 + html.substring(value.start, Tokens.indexOf(html, '>', value.start, limit));
     }
 
+    private static boolean isNonce(String html, Value value, String name, String policies) {
+        return (name.equals("nonce") && textBefore(html, value.start).contains(" nonce="))
+                || NONCE_NAME.matcher(name).matches()
+                || value.text.startsWith("nonce-")
+                || policies.contains("'nonce-" + value.text);
+    }
+
     private static boolean isAccepted(String html, Value value, List<PrecedingText> accepted) {
         if (accepted.isEmpty()) {
             return false;
@@ -217,7 +273,8 @@ final class RandomValues {
     }
 
     private static String textBefore(String html, int index) {
-        return html.substring(Math.max(0, index - PrecedingText.MAX_CHARS), index);
+        String before = html.substring(Math.max(0, index - PrecedingText.MAX_CHARS), index);
+        return before.endsWith(".") ? WHOLE_NUMBER.matcher(before).replaceFirst("") : before;
     }
 
     boolean hasCsrfToken() {

@@ -18,11 +18,15 @@ sealed interface Render {
     /** Returns whether this response can take the place of the given one, which visitors got. */
     boolean matches(Render reference);
 
-    /** A response that is neither a page nor an image. Such responses are not compared. */
-    record Other() implements Render {
+    /**
+     * A response that is neither a page nor an image. It matches any other of the same type.
+     *
+     * @param type the hash of the media type
+     */
+    record Other(int type) implements Render {
         @Override
         public boolean matches(Render reference) {
-            return reference instanceof Other;
+            return equals(reference);
         }
     }
 

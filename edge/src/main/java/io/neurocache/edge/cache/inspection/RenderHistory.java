@@ -47,6 +47,13 @@ final class RenderHistory {
      */
     record Sample(Render render, RandomValues values, Label defect) {}
 
+    /**
+     * A render that visitors have got.
+     *
+     * @param isFromReader whether one of the site's ordinary readers got it
+     */
+    private record Reference(Render render, boolean isFromReader) {}
+
     /** The recent history of a URL that cannot be stored at the moment. */
     private static final class Doubt {
         @Nullable Render last;
@@ -76,7 +83,16 @@ final class RenderHistory {
 
     /** Returns the last render that visitors got, or null if none is remembered. */
     @Nullable Render reference(String key) {
-        return (Render) references.get(hash.applyAsLong(key), clock.nanoTime());
+        return stored(key) instanceof Reference reference ? reference.render : null;
+    }
+
+    /** Returns whether one of the site's ordinary readers has got a URL's {@link #reference}. */
+    boolean hasReader(String key) {
+        return stored(key) instanceof Reference reference && reference.isFromReader;
+    }
+
+    private @Nullable Object stored(String key) {
+        return references.get(hash.applyAsLong(key), clock.nanoTime());
     }
 
     /** Returns whether the latest render of a URL was defective or differed from the one before. */
@@ -90,28 +106,28 @@ final class RenderHistory {
         return doubt == null ? Label.NONE : doubt.defect;
     }
 
-    /** Records the response to a visitor's request. */
-    synchronized void visitorGot(String key, Sample sample) {
+    /** Records the response to a visitor's request, and whether that was an ordinary reader. */
+    synchronized void visitorGot(String key, Sample sample, boolean isReader) {
         Doubt doubt = doubtAbout(key);
         if (doubt.nodeVariant != null && doubt.last != null) {
             boolean isConfirmed = doubt.last.matches(sample.render);
             doubt.disagreements = isConfirmed ? 0 : doubt.disagreements + 1;
             if (isConfirmed) {
                 // Visitors of other variants may replace the URL's reference before the next try.
-                setReference(doubt.nodeVariant, sample.render);
+                setReference(doubt.nodeVariant, new Reference(sample.render, isReader));
             }
         }
         doubt.nodeVariant = null;
         add(key, doubt, sample);
         if (sample.defect.defect() != Reason.INCOMPLETE) {
-            setReference(key, sample.render);
+            setReference(key, new Reference(sample.render, isReader));
         }
     }
 
     /** Records that the answer to the node's own request may be stored. */
     synchronized void accept(String key, Render render) {
         doubts.remove(key);
-        setReference(key, render);
+        setReference(key, new Reference(render, hasReader(key)));
     }
 
     /**
@@ -160,11 +176,7 @@ final class RenderHistory {
         }
     }
 
-    private void setReference(String key, Render render) {
-        if (render instanceof Render.Other) {
-            references.remove(hash.applyAsLong(key));
-        } else {
-            references.put(hash.applyAsLong(key), render, clock.nanoTime() + KEPT.toNanos());
-        }
+    private void setReference(String key, Reference reference) {
+        references.put(hash.applyAsLong(key), reference, clock.nanoTime() + KEPT.toNanos());
     }
 }

@@ -125,7 +125,7 @@ public final class Storability {
         INCOMPLETE("incomplete", ""),
         /** The node's own request got a page that lacks the marks of the site's application. */
         UNMARKED("unmarked", ""),
-        /** The node has not yet seen a visitor other than a crawler get such a response. */
+        /** The node has not yet seen an ordinary visitor get such a response. */
         UNCONFIRMED("unconfirmed", ""),
         /** The node's own requests keep getting something other than what visitors get. */
         UNLIKE_VISITORS("unlike-visitors", ""),

@@ -15,6 +15,9 @@ import java.util.function.LongSupplier;
  * <p>Only the latest refusal of each site is kept. This class is thread-safe.
  */
 public final class OriginRefusals {
+    /** The answer of a refusal in which the node got a successful response of its own. */
+    public static final String OTHER_RESPONSE = "a different response";
+
     private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final LongSupplier nanoTime;

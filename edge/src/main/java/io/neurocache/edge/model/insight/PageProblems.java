@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +63,16 @@ public final class PageProblems {
         /** The page sets a cookie and has a CSRF token, which probably depends on that cookie. */
         COOKIE_AND_TOKEN
     }
+
+    /**
+     * A write that a guest has sent without a session.
+     *
+     * @param referrer the path and query of the page that sent the write, or an empty string if the
+     *     request does not name it
+     * @param isFromBrowser whether the request has the headers that only browsers send
+     * @param client identifies the address from which the write came
+     */
+    public record Write(String referrer, boolean isFromBrowser, Object client) {}
 
     /** A problem with the pages of a site. */
     public sealed interface Problem {}
@@ -173,26 +182,23 @@ public final class PageProblems {
     /**
      * Records that the application has rejected a write without a session. Spam bots cause that all
      * the time, so it is a problem only if the cache may have withheld the session.
-     *
-     * @param referrer the path and query of the page that sent the write, or an empty string if the
-     *     browser has not named it
-     * @param client identifies the address from which the write came
      */
-    public synchronized void writeRejected(
-            String site, String referrer, int status, Object client) {
+    public synchronized void writeRejected(String site, Write write, int status) {
         Site known = sites.get(site);
         if (known == null) {
             return;
         }
-        // The referrer may have campaign parameters that the stored page lacks.
-        String path = pathOf(referrer);
-        Page exact = known.pages.get(referrer.hashCode());
-        Stream<Page> candidates =
-                exact != null
-                        ? Stream.of(exact)
-                        : known.pages.values().stream()
-                                .filter(page -> path.isEmpty() || page.pathHash == path.hashCode());
-        List<Page> suspects = candidates.filter(Page::losesCookie).toList();
+        String path = pathOf(write.referrer);
+        List<Page> named = pagesAt(known, write.referrer);
+        // A browser may name no page, only the site, or a route that a script has made up.
+        boolean isVague =
+                named.isEmpty()
+                        || (path.equals("/") && named.stream().noneMatch(Page::losesCookie));
+        if (isVague && write.isFromBrowser) {
+            named = List.copyOf(known.pages.values());
+            path = "";
+        }
+        List<Page> suspects = named.stream().filter(Page::losesCookie).toList();
         // Pages that pass through keep their cookies, so the cache is not to blame for them.
         if (suspects.isEmpty()
                 || (passesTokenPages(site) && suspects.stream().allMatch(Page::hasToken))) {
@@ -203,7 +209,7 @@ public final class PageProblems {
         known.rejected = new WriteRejected(site, widened(earlier, plain(path)), status);
         known.rejectedNanos = now;
         if (suspects.stream().anyMatch(Page::hasToken)) {
-            known.failedGuests.putLast(client, now);
+            known.failedGuests.putLast(write.client, now);
             known.failedGuests.values().removeIf(nanos -> now - nanos >= EVIDENCE_NANOS);
             if (known.failedGuests.size() > 2) {
                 known.failedGuests.pollFirstEntry();
@@ -212,6 +218,15 @@ public final class PageProblems {
                 passingSinceNanos.put(site, now);
             }
         }
+    }
+
+    /** The referrer may have campaign parameters that the stored page lacks. */
+    private static List<Page> pagesAt(Site site, String referrer) {
+        Page exact = site.pages.get(referrer.hashCode());
+        int pathHash = pathOf(referrer).hashCode();
+        return exact != null
+                ? List.of(exact)
+                : site.pages.values().stream().filter(page -> page.pathHash == pathHash).toList();
     }
 
     /**

@@ -7,9 +7,11 @@ import io.neurocache.edge.model.config.PrecedingText;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,6 +121,7 @@ class RandomValuesTest {
                 "<meta name=\"api_token\" content=\"@\">",
                 "<script>{\"csrf_token\":\"short\",\"token\":\"@\"}</script>",
                 "<input readonly name=share_token value=@>",
+                "<script>login({ nonce: \"@\" })</script>",
                 "<p>About CSRF @"
             })
     void aValueNearATokenOrANonceStillCounts(String page) {
@@ -142,6 +145,7 @@ class RandomValuesTest {
                     <meta name="trace" content="@">     | name trace content
                     {"page":12,"requestId":"@"}         | requestId
                     <div id="chart-@">                  | div id chart
+                    a=1,sample_rand=0.8929957020490624  | sample_rand
                     <p>17 ms $(reboot) '@'              | ms reboot
                     """)
     void theSuggestedTextAcceptsItsValueAndNoOther(String page, String suggestion) {
@@ -157,6 +161,26 @@ class RandomValuesTest {
             value = {"data-id=\" | 0", "data-id | 0", "data-id=\"chart- | 0", "id | 1", "div | 1"})
     void anEntryMatchesWholeWordsAndIgnoresPunctuation(String entry, int left) {
         assertThat(in("<div data-id=\"chart-@\">", entry).hashes()).hasSize(left);
+    }
+
+    /** A scan that took quadratic time would need an hour for these pages. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-",
+                "/",
+                "a-",
+                "abc_",
+                "%2F",
+                "\\",
+                "&#",
+                "<input value=0123456789abcdef ",
+                "0."
+            })
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aLongRunOfAnythingIsScannedInLinearTime(String unit) {
+        assertThat(in(unit.repeat((1 << 20) / unit.length()) + " @", "id").hashes())
+                .contains(VALUE.hashCode());
     }
 
     @Test

@@ -70,6 +70,8 @@ class RenderTest {
                     true  | <HTML><BODY>Text</BODY>
                     true  | <html><script>frame.write('<html></html>')</script><body>
                     true  | ` `
+                    true  | <br /><b>Fatal error</b>:  Uncaught Error in plugin.php
+                    false | <html>How to fix a Fatal error: a guide</html>
                     false | <html><body>Text</body></html>
                     false | <HTML>Text</HTML ><!-- cached --><script src=a.js></script>
                     false | <li>A fragment</li>

@@ -116,13 +116,20 @@ final class TrafficCheck {
     }
 
     private static Finding nodeRefused(OriginRefusals.Refusal refusal) {
+        if (refusal.answer().equals(OriginRefusals.OTHER_RESPONSE)) {
+            return Kind.NODE_REFUSED.about(
+                    refusal.site(),
+                    "%s is not cached, because the node's own request gets something other than visitors do, such as a challenge or a placeholder."
+                            .formatted(refusal.url()),
+                    UnfitPages.FOR_OTHER_RESPONSE);
+        }
         String address = Visitor.STRANGER.getHostAddress();
         return Kind.NODE_REFUSED.about(
                 refusal.site(),
                 "The origin of %s serves visitors but refuses the node's own requests from %s, so some of its responses are not cached."
                         .formatted(HostMap.inWords(refusal.site()), address),
-                "The node got %s for %s. %s If only some visitors may see this URL, set cache: off for it instead."
-                        .formatted(refusal.answer(), refusal.url(), UnfitPages.FOR_OTHER_RESPONSE));
+                "The node got %s for %s. Exempt the address %s and the user agent NeuroCache from rate limits, bans and bot filters, but do not give them access to restricted pages. If only some visitors may see this URL, set cache: off for it instead."
+                        .formatted(refusal.answer(), refusal.url(), address));
     }
 
     /** Describes a problem with a site's pages, and says how to solve it. */

@@ -34,9 +34,10 @@ public final class UnfitPages {
 
     /** What to do about an origin that gives the node something else than its visitors. */
     public static final String FOR_OTHER_RESPONSE =
-            "Exempt the address 192.88.99.1 and the user agent NeuroCache from rate limits, bans,"
-                + " bot filters and hotlink protection, but do not give them access to restricted"
-                + " pages.";
+            "Exempt the address 192.88.99.1 and the user agent NeuroCache from bot filters and"
+                + " hotlink protection, but do not give them access to restricted pages. If the"
+                + " origin chooses a format or a language by a request header, have it list that"
+                + " header in Vary.";
 
     private UnfitPages() {}
 

@@ -51,10 +51,30 @@ class PageFindingsTest {
         assertThat(finding.message()).contains("https://example.com/a", rule);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', true, true",
+        "/, true, true",
+        "/route, true, true",
+        "/form, true, false",
+        "/route, false, false"
+    })
+    void aBrowsersWriteCountsUnlessItNamesAPageThatKeptItsCookie(
+            String referrer, boolean isFromBrowser, boolean counts) {
+        problems.pageRead("example.com", "/", List.of(), PageProblems.Session.NONE);
+        problems.pageRead("example.com", "/form", List.of("/send"), PageProblems.Session.COOKIE);
+        problems.pageRead("example.com", "/post", List.of(), PageProblems.Session.COOKIE_AND_TOKEN);
+        for (String guest : List.of("first", "second")) {
+            problems.writeRejected(
+                    "example.com", new PageProblems.Write(referrer, isFromBrowser, guest), 419);
+        }
+        assertThat(problems.passesTokenPages("example.com")).isEqualTo(counts);
+    }
+
     @Test
     void aRejectedWriteFromTheHomePageDoesNotTurnOffTheWholeSite() {
         problems.pageRead("example.com", "/", List.of(), PageProblems.Session.COOKIE);
-        problems.writeRejected("example.com", "/", 403, "guest");
+        problems.writeRejected("example.com", new PageProblems.Write("/", true, "guest"), 403);
         assertThat(hint()).endsWith("cache=off exact=on --path '/'");
     }
 
@@ -62,7 +82,7 @@ class PageFindingsTest {
     void rejectedWritesFromSeveralPagesNameTheirFolder() {
         for (String page : List.of("/posts/1/", "/posts/2/", "/posts/3/")) {
             problems.pageRead("example.com", page, List.of(), PageProblems.Session.COOKIE);
-            problems.writeRejected("example.com", page, 403, "guest");
+            problems.writeRejected("example.com", new PageProblems.Write(page, true, "guest"), 403);
         }
         assertThat(hint()).endsWith("cache=off --path '/posts/**'");
     }
