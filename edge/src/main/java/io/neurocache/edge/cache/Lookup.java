@@ -203,8 +203,7 @@ final class Lookup {
         Verdict verdict = head.verdict(cluster.activePurges(), request.key());
         long now = clock.millis();
         Freshness freshness =
-                stalePolicy.afterFailedRefresh(
-                        request, object, freshnessFor(request, head, verdict));
+                stalePolicy.afterFailedRefresh(object, freshnessFor(request, head, verdict));
         CacheControl.Request directives = CacheControl.ofRequest(request.head().fields());
         Reuse reuse = Reuse.decide(directives, freshness, now);
 

@@ -52,8 +52,8 @@ final class StalePolicy {
     }
 
     /** See {@link ChangeTracker#afterFailedRefresh}. */
-    Freshness afterFailedRefresh(CacheRequest request, ObjectRef object, Freshness freshness) {
-        return changes.afterFailedRefresh(object, freshness, request.sender());
+    Freshness afterFailedRefresh(ObjectRef object, Freshness freshness) {
+        return changes.afterFailedRefresh(object, freshness);
     }
 
     /**

@@ -315,7 +315,7 @@ final class NotStored {
                             "This is correct for a personal or single-use link. Otherwise, have the"
                                     + " origin specify a lifetime:");
             case UNCONFIRMED ->
-                    Change.of("Open the page in a browser, and the node will try to store it.");
+                    Change.of("Open the page, or a page that uses this file, in a browser.");
             case UNMARKED, UNLIKE_VISITORS -> Change.of(UnfitPages.FOR_OTHER_RESPONSE);
             case INCOMPLETE -> Change.of(UnfitPages.FOR_INCOMPLETE);
             case RANDOM_VALUE ->

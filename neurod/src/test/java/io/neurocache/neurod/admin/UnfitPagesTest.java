@@ -347,11 +347,61 @@ class UnfitPagesTest {
         assertThat(explain().code()).isEqualTo("unconfirmed");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrawlerThatComesFirstDoesNotConfirmTheChallenge(boolean isImage) throws Exception {
+        start("");
+        String headers = isImage ? IMAGE : FakeOrigin.lines(HTML, OLD);
+        answer =
+                request ->
+                        ok(
+                                headers,
+                                "Firefox".equals(request.field("User-Agent")) ? PAGE : CHALLENGE);
+        visit(3, "User-Agent", "ExampleBot");
+        assertThat(senders).containsOnly("visitor");
+        assertThat(visit(4, "User-Agent", "Firefox")).containsOnly(PAGE);
+    }
+
     @Test
-    void aPageThatOnlyCrawlersRequestIsStored() throws Exception {
-        start(GENERIC);
-        visit(5, "User-Agent", "ExampleBot");
-        assertThat(senders).containsExactly("visitor", "node");
+    void aCrawlerConfirmsThatAPageWithMarksHasShrunk() throws Exception {
+        start("preset: wordpress");
+        answer = _ -> ok(MARKED, PAGE + " ".repeat(1_000));
+        visit(2, "User-Agent", "Mozilla/5.0");
+        rig.pass(Duration.ofHours(11));
+        answer = _ -> ok(MARKED, PAGE);
+        visit(2, "User-Agent", "ExampleBot");
+        assertThat(status()).contains("; hit");
+    }
+
+    @Test
+    void aUrlThatTurnsFromAPageIntoAFileIsStoredAgain() throws Exception {
+        start("");
+        answer = _ -> ok(FakeOrigin.lines(HTML, OLD), PAGE);
+        visit(2, "User-Agent", "Mozilla/5.0");
+        rig.pass(Duration.ofHours(1));
+        answer = _ -> ok(FakeOrigin.lines("Content-Type: text/css", OLD), "a{}");
+        assertThat(visit(3, "User-Agent", "Mozilla/5.0")).endsWith("a{}");
+        assertThat(status()).contains("; hit");
+    }
+
+    @Test
+    void anErrorDoesNotEndTheOriginsStaleWindow() throws Exception {
+        start("");
+        answer =
+                _ ->
+                        ok(
+                                HTML
+                                        + "\r\n"
+                                        + "Cache-Control: public, max-age=2,"
+                                        + " stale-while-revalidate=600",
+                                PAGE);
+        visit(1);
+        rig.pass(Duration.ofSeconds(5));
+        answer = _ -> response(503, HTML, "down");
+        for (int i = 0; i < 4; i++) {
+            assertThat(visit(1, "Cookie", "a=b")).containsOnly(PAGE);
+            rig.pass(Duration.ofSeconds(1));
+        }
     }
 
     @Test

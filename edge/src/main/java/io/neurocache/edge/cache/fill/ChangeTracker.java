@@ -93,22 +93,30 @@ public final class ChangeTracker {
     }
 
     /**
-     * Returns the freshness by which to judge a copy. A copy that only the node's own request can
-     * replace loses its stale window once a refresh has ended without replacing it. The next
-     * visitor then gets the origin's response, which may also confirm a change that the node has
-     * rejected.
+     * Returns the freshness by which to judge a copy. A preset's page loses its stale window once a
+     * refresh has ended without replacing it, so that the next visitor gets the origin's response.
+     * Any other copy loses it only if it has been {@linkplain #contradicted contradicted}, because
+     * its window is also meant to cover errors.
      *
      * @param freshness the copy's freshness after any soft purges
-     * @param sender whose request has found the copy
      */
-    public Freshness afterFailedRefresh(ObjectRef object, Freshness freshness, Sender sender) {
-        return freshness.staleWhileRevalidateSeconds() > 0
-                        && !freshness.isFresh(clock.millis())
-                        && (freshness.isPresetPage()
-                                || !object.head().terms().allowStoringFrom(sender))
-                        && unchecked.isClosed(object)
-                ? freshness.withoutStaleWindow()
-                : freshness;
+    public Freshness afterFailedRefresh(ObjectRef object, Freshness freshness) {
+        if (freshness.staleWhileRevalidateSeconds() <= 0 || freshness.isFresh(clock.millis())) {
+            return freshness;
+        }
+        boolean hasFailed =
+                freshness.isPresetPage()
+                        ? unchecked.isClosed(object)
+                        : unchecked.isContradicted(object);
+        return hasFailed ? freshness.withoutStaleWindow() : freshness;
+    }
+
+    /**
+     * Records that the origin has sent the node something other than a copy. Only a visitor's
+     * request can confirm that change, so the copy must not keep visitors from the origin.
+     */
+    void contradicted(ObjectRef copy) {
+        unchecked.contradict(copy);
     }
 
     /** Returns whether {@code auto} applies to a response that does not keep changing. */

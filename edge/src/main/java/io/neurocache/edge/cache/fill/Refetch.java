@@ -106,6 +106,11 @@ final class Refetch {
         result = Comparison.DIFFERENT;
     }
 
+    /** Records that the origin has sent other content, which no visitor has confirmed yet. */
+    void contradicted() {
+        tracker.contradicted(old);
+    }
+
     private ChangeHistory historyAfter(Comparison comparison, Freshness next) {
         if (comparison == Comparison.UNKNOWN) {
             return ChangeHistory.NONE;

@@ -40,6 +40,7 @@ final class UncheckedResponses {
         final List<Long> clients = new ArrayList<>();
         long responses;
         boolean isClosed;
+        boolean isContradicted;
     }
 
     /** The number of stale responses from a copy, and the distinct clients that received them. */
@@ -80,6 +81,16 @@ final class UncheckedResponses {
     synchronized boolean isClosed(ObjectRef copy) {
         Tally tally = tallies.get(keyOf(copy));
         return tally != null && tally.isClosed;
+    }
+
+    /** See {@link ChangeTracker#contradicted}. */
+    synchronized void contradict(ObjectRef copy) {
+        tallyOf(copy).isContradicted = true;
+    }
+
+    synchronized boolean isContradicted(ObjectRef copy) {
+        Tally tally = tallies.get(keyOf(copy));
+        return tally != null && tally.isContradicted;
     }
 
     /**

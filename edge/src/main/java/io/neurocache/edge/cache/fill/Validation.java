@@ -14,6 +14,7 @@ import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshening;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
@@ -238,6 +239,9 @@ final class Validation implements StaleCopy, AutoCloseable {
      *     null
      */
     @Nullable Outlook judged(ResponseHead response, SharingRules.Decision decision) {
+        if (request.own() != null && Label.in(response.fields()).lacksConfirmation()) {
+            refetch.contradicted();
+        }
         if (decision.notStored() == null
                 || !request.terms().heeds(decision)
                 || StaleIfError.isServerTrouble(response)) {

@@ -10,7 +10,6 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.GuestPages;
@@ -165,27 +164,32 @@ final class Inspection {
     }
 
     /**
-     * Returns whether a visitor's response shows what the node should get. A part of a page does
-     * not. Neither does the response to a bot or a hotlink once an ordinary reader has been seen,
-     * because the origin may treat those like the node.
+     * Returns whether a visitor's response shows what the node should get. Origins often treat bots
+     * and hotlinks like the node. A known crawler's response therefore never counts, and a script's
+     * or a hotlink's only until an ordinary reader has been seen. A page with marks needs no such
+     * caution, because a challenge would lack them.
      */
     private boolean mayConfirm(boolean isWhole) {
-        return (isWhole || !isPage()) && (isFromReader() || !history.hasReader(key));
+        if (isPage() && (!isWhole || expectsMarks())) {
+            return isWhole;
+        }
+        return !Crawlers.matches(userAgent()) && (isFromReader() || !history.hasReader(key));
     }
 
-    /**
-     * Returns whether a browser has asked for a page, or for an image in one of the site's pages.
-     */
+    /** Returns whether a browser has sent the request, and for an image, from the site's pages. */
     private boolean isFromReader() {
-        Fields sent = request.head().fields();
-        if (isImage()) {
-            String referrer = sent.first("Referer");
-            AbsoluteUrl page = referrer == null ? null : url().resolve(referrer);
-            return (page != null && page.host().equals(url().host()))
-                    || Tokens.has(sent, "Sec-Fetch-Site", "same-site");
+        if (!isImage()) {
+            return userAgent().startsWith("Mozilla/");
         }
-        String userAgent = Objects.requireNonNullElse(sent.first("User-Agent"), "");
-        return isPage() && userAgent.startsWith("Mozilla/") && !Crawlers.matches(userAgent);
+        Fields sent = request.head().fields();
+        String referrer = sent.first("Referer");
+        AbsoluteUrl page = referrer == null ? null : url().resolve(referrer);
+        return (page != null && page.host().equals(url().host()))
+                || String.valueOf(sent.first("Sec-Fetch-Site")).startsWith("same-");
+    }
+
+    private String userAgent() {
+        return Objects.requireNonNullElse(request.head().fields().first("User-Agent"), "");
     }
 
     private @Nullable SharingTerms termsOf(ResponseHead response) {

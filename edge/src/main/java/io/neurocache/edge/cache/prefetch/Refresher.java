@@ -22,7 +22,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
-import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
@@ -219,9 +218,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     /** Returns the freshness by which a lookup would judge a copy. */
     private Freshness freshness(String key, ObjectRef object) {
         return changes.afterFailedRefresh(
-                object,
-                object.head().freshnessUnder(cluster.activePurges(), key),
-                Sender.ANONYMOUS);
+                object, object.head().freshnessUnder(cluster.activePurges(), key));
     }
 
     /**

@@ -190,11 +190,9 @@ public final class PageProblems {
         }
         String path = pathOf(write.referrer);
         List<Page> named = pagesAt(known, write.referrer);
-        // A browser may name no page, only the site, or a route that a script has made up.
-        boolean isVague =
-                named.isEmpty()
-                        || (path.equals("/") && named.stream().noneMatch(Page::losesCookie));
-        if (isVague && write.isFromBrowser) {
+        // A site's referrer policy may let browsers name no page, or only the site.
+        boolean isVague = write.referrer.isEmpty() || write.referrer.equals("/");
+        if (isVague && write.isFromBrowser && named.stream().noneMatch(Page::losesCookie)) {
             named = List.copyOf(known.pages.values());
             path = "";
         }

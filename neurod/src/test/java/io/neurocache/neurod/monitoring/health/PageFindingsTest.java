@@ -55,11 +55,11 @@ class PageFindingsTest {
     @CsvSource({
         "'', true, true",
         "/, true, true",
-        "/route, true, true",
+        "/other, true, false",
         "/form, true, false",
-        "/route, false, false"
+        "/, false, false"
     })
-    void aBrowsersWriteCountsUnlessItNamesAPageThatKeptItsCookie(
+    void aBrowsersWriteCountsIfItNamesNoParticularPage(
             String referrer, boolean isFromBrowser, boolean counts) {
         problems.pageRead("example.com", "/", List.of(), PageProblems.Session.NONE);
         problems.pageRead("example.com", "/form", List.of("/send"), PageProblems.Session.COOKIE);
