@@ -44,13 +44,14 @@ final class BodyReader {
      * Reads a body, in time proportional to its decoded length.
      *
      * @param url the public URL of the response
+     * @param target the path and query that the origin got
      * @param body the first {@link #bytesToRead} of the encoded body, or as many as have arrived
      * @param mayBeGuestPage whether to look for forms and random values
      */
     BodyReader(
             Route route,
             AbsoluteUrl url,
-            RequestHead request,
+            String target,
             Fields response,
             byte[] body,
             boolean mayBeGuestPage) {
@@ -62,8 +63,7 @@ final class BodyReader {
         int startChars = Math.min(text.length(), OriginSample.MAX_BODY_BYTES);
         hasMarks = marks != null && marks.areIn(response, text.substring(0, startChars));
         if (mayBeGuestPage) {
-            String sent = request.target() + " " + request.fields().all("Referer");
-            values = RandomValues.in(text, response, sent, route.get(RouteKey.IGNORE_RANDOM));
+            values = RandomValues.in(text, response, target, route.get(RouteKey.IGNORE_RANDOM));
             formActions = formActions(route, url);
         } else {
             values = RandomValues.NONE;

@@ -261,7 +261,7 @@ final class Inspection {
     }
 
     private BodyReader reader(Fields response, byte[] body) {
-        return new BodyReader(route, url(), request.head(), response, body, mayBeGuestPage);
+        return new BodyReader(route, url(), request.head().target(), response, body, mayBeGuestPage);
     }
 
     /** Judges the answer to the node's own request. */

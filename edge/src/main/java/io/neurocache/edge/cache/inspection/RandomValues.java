@@ -100,11 +100,10 @@ final class RandomValues {
      * Finds the values in a page, in time proportional to its length.
      *
      * @param html the decoded body, with one character for each byte
-     * @param sent the parts of the request that a page may repeat, such as its URL. A value from
-     *     there is not a session that the application has made up.
+     * @param target the requested path and query. A value that the page repeats from there is not a session that the application has made up.
      */
     static RandomValues in(
-            String html, Fields response, String sent, List<PrecedingText> accepted) {
+            String html, Fields response, String target, List<PrecedingText> accepted) {
         List<Value> found = find(html);
         Set<String> harmless = new HashSet<>();
         String policies =
@@ -112,7 +111,7 @@ final class RandomValues {
                                 + " "
                                 + response.all("Content-Security-Policy-Report-Only"))
                         .replace('+', '/');
-        find(sent).forEach(value -> harmless.add(value.text));
+        find(target).forEach(value -> harmless.add(value.text));
         boolean hasCsrfToken = false;
         for (Value value : found.subList(0, Math.min(found.size(), MAX_EXAMINED))) {
             String name = nameOf(html, value);

@@ -40,7 +40,7 @@ sealed interface Render {
      */
     record Image(int type, long bytes, int start) implements Render {
         static final int UNKNOWN = -1;
-        static final int START_BYTES = 4 << 10;
+        static final int START_BYTES = 1 << 10;
 
         /** Returns the fingerprint of an image whose body is not known. */
         static Image of(Fields response, long bodyLength) {
