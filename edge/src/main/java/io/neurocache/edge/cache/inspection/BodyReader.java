@@ -3,7 +3,6 @@ package io.neurocache.edge.cache.inspection;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.AbsoluteUrl;

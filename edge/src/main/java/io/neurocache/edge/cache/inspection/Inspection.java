@@ -110,6 +110,9 @@ final class Inspection {
             label = judgeRedirect();
             return null;
         }
+        if (!isOwn && isPlainFile()) {
+            return null;
+        }
         RequestHead get = request.head().withMethod("GET");
         ServedRange range = ServedRange.of(get, head, bodyLength);
         if (range == null) {
@@ -122,6 +125,17 @@ final class Inspection {
         boolean isWhole =
                 request.head().method().equals("GET") && range.from() == 0 && range.end() == length;
         return isOwn ? planForNode(isWhole) : planForVisitor(isWhole);
+    }
+
+    /**
+     * Returns whether a response is neither a page nor an image, and has caching headers of its
+     * own. Such misses are the most common, and their stored copy is all the reference they need.
+     */
+    private boolean isPlainFile() {
+        return received.fields().contains("Cache-Control")
+                && !isPage()
+                && !isImage()
+                && !history.isInDoubt(key);
     }
 
     /** A part is not judged, because it is either fetched again whole or is of a large file. */
@@ -261,7 +275,8 @@ final class Inspection {
     }
 
     private BodyReader reader(Fields response, byte[] body) {
-        return new BodyReader(route, url(), request.head().target(), response, body, mayBeGuestPage);
+        return new BodyReader(
+                route, url(), request.head().target(), response, body, mayBeGuestPage);
     }
 
     /** Judges the answer to the node's own request. */

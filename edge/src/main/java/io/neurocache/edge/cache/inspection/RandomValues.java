@@ -100,7 +100,8 @@ final class RandomValues {
      * Finds the values in a page, in time proportional to its length.
      *
      * @param html the decoded body, with one character for each byte
-     * @param target the requested path and query. A value that the page repeats from there is not a session that the application has made up.
+     * @param target the requested path and query. A value that the page repeats from there is not a
+     *     session that the application has made up.
      */
     static RandomValues in(
             String html, Fields response, String target, List<PrecedingText> accepted) {
