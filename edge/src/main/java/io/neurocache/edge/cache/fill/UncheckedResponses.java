@@ -83,7 +83,7 @@ final class UncheckedResponses {
         return tally != null && tally.isClosed;
     }
 
-    /** See {@link ChangeTracker#contradicted}. */
+    /** Records that the origin has sent the node something other than this copy. */
     synchronized void contradict(ObjectRef copy) {
         tallyOf(copy).isContradicted = true;
     }

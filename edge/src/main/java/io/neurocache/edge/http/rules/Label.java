@@ -62,7 +62,7 @@ public record Label(String value) {
         return new Label(Reason.RANDOM_VALUE.detail() + AFTER + textBefore + '"');
     }
 
-    /** Returns why the response must not be stored, or null if its body is no obstacle. */
+    /** Returns why the response must not be stored, or null if this label allows storing it. */
     public @Nullable Reason defect() {
         if (value.isEmpty()) {
             return null;

@@ -190,7 +190,7 @@ public final class PageProblems {
         }
         String path = pathOf(write.referrer);
         List<Page> named = pagesAt(known, write.referrer);
-        // A site's referrer policy may let browsers name no page, or only the site.
+        // Under a strict referrer policy, the Referer is missing or names only the site.
         boolean isVague = write.referrer.isEmpty() || write.referrer.equals("/");
         if (isVague && write.isFromBrowser && named.stream().noneMatch(Page::losesCookie)) {
             named = List.copyOf(known.pages.values());
