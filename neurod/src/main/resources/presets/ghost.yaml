@@ -11,7 +11,7 @@ marks-pages: on
 default-ttl: 1h
 stale-while-revalidate: 9h
 # Requesting a cacheable page has no side effects.
-prefetch: on
+prefetch: warm
 check-hits: on
 ignore-cache-control: zero-max-age
 login-cookies: "ghost-*"

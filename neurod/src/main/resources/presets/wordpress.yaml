@@ -15,7 +15,8 @@ marks-pages: on
 default-ttl: 1h
 stale-while-revalidate: 9h
 # Requesting a cacheable page has no side effects.
-prefetch: on
+prefetch: warm
+prefetch-query: [p, page_id]
 check-hits: on
 # These visitors have signed in, entered a page's password, left a comment or filled a cart.
 login-cookies:

@@ -580,7 +580,7 @@ class EdgeWarmerTest implements PredictionListener {
                         routes(
                                 isLimited
                                         ? rule().with(RouteKey.MAX_REQUESTS, 4)
-                                        : rule().with(RouteKey.PREFETCH, false)));
+                                        : rule().with(RouteKey.PREFETCH, Prefetch.OFF)));
         makePopular("/");
         pass(11);
         assertEquals(List.of(), prefetches());

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -167,7 +168,7 @@ class PrefetchBudgetTest {
             // Some oddities have guessed lifetimes, and such pages are not prefetched by default.
             Rule rule =
                     Rules.of(Glob.of("**"), List.of(origin.address()))
-                            .with(RouteKey.PREFETCH, true);
+                            .with(RouteKey.PREFETCH, Prefetch.ON);
             if (plan.oddity.fields.contains("Cache-Control")) {
                 rule = rule.with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF);
             }

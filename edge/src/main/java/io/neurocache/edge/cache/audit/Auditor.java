@@ -24,7 +24,6 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -133,9 +132,7 @@ public final class Auditor implements ChangeTracker.Observer {
      */
     public boolean isDue(Exchange exchange, CacheRequest request, ObjectRef copy) {
         Route route = request.route();
-        if (route == null
-                || request.peer() != null
-                || !route.allowsExtraRequest(RouteKey.CHECK_HITS, copy.head().terms())) {
+        if (route == null || request.peer() != null || !route.mayCheck(copy.head().terms())) {
             return false;
         }
         return (isFollowUp(exchange, request, route) || isDrawn(route, copy))
@@ -219,7 +216,7 @@ public final class Auditor implements ChangeTracker.Observer {
         Route route = Objects.requireNonNull(own.route());
         CheckBudget budget = budgetOf(route);
         // The request still has a visitor's credentials if the response varies by them.
-        if (route.allowsExtraRequest(RouteKey.CHECK_HITS, terms)
+        if (route.mayCheck(terms)
                 && !own.isSignedIn()
                 && !upstreams.origins().isFailing(own.group())
                 && budget.tryStartRequest(route)) {

@@ -4,7 +4,6 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.store.StoredHead;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ public final class Expiry {
     public static long lifetimeMillis(@Nullable Route route, StoredHead head, long bodyBytes) {
         Freshness freshness = head.freshness();
         return route == null
-                        || !route.allowsExtraRequest(RouteKey.PREFETCH, head.terms())
+                        || !route.mayRefresh(head.terms())
                         || head.status() != 200
                         || head.isUpload()
                         || freshness.alwaysValidate()

@@ -18,7 +18,7 @@ public final class DirectorySettings {
                     .with(RouteKey.DEFAULT_TTL, LIFETIME)
                     .with(RouteKey.ERROR_TTL, LIFETIME)
                     .with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF)
-                    .with(RouteKey.PREFETCH, false)
+                    .with(RouteKey.PREFETCH, Prefetch.OFF)
                     .with(RouteKey.CHECK_HITS, false);
 
     private static final Set<RouteKey<?>> UNUSED =

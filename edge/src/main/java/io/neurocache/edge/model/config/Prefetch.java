@@ -1,27 +1,27 @@
 package io.neurocache.edge.model.config;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A value of the {@code prefetch} setting. */
 public enum Prefetch {
     /** Nothing is prefetched. */
     OFF,
-    /** The node refreshes stored objects, including pages whose lifetime is a guess. */
+    /** The node refreshes the responses that will probably be requested again. */
     ON,
+    /** The node also refreshes the pages that are rarely requested. */
+    WARM,
     /** The node fetches the next URLs of a numbered sequence that a client is reading. */
     READ_AHEAD;
 
-    /** Returns whether the setting says {@code on} or {@code off}, or null if it says neither. */
-    static @Nullable Boolean readOnOrOff(Mapping from, String key) {
+    /** Returns {@code off}, {@code on} or {@code warm}, or null if the setting names none. */
+    static @Nullable Prefetch readLevel(Mapping from, String key) {
         List<Prefetch> values = read(from, key);
-        if (!values.contains(OFF)) {
-            return values.contains(ON) ? true : null;
-        }
-        if (values.size() > 1) {
+        if (values.contains(OFF) && values.size() > 1) {
             from.addAtValue(key, "\"" + key + "\" cannot combine off with other values");
         }
-        return false;
+        return Stream.of(OFF, WARM, ON).filter(values::contains).findFirst().orElse(null);
     }
 
     /** Returns a list of just {@code read-ahead} if the setting names it, or null otherwise. */

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,7 +192,8 @@ public final class Route {
     /** Returns whether a rule asks for read-ahead, and no {@code prefetch: off} overrides it. */
     private static boolean asksForReadAhead(List<Applied> applied) {
         for (Applied each : applied) {
-            if (each.keys.contains(RouteKey.PREFETCH) && !each.rule.get(RouteKey.PREFETCH, true)) {
+            if (each.keys.contains(RouteKey.PREFETCH)
+                    && each.rule.get(RouteKey.PREFETCH, Prefetch.ON) == Prefetch.OFF) {
                 return false;
             }
             if (each.keys.contains(RouteKey.EXTRA_PREFETCH)) {
@@ -622,14 +624,31 @@ public final class Route {
     }
 
     /**
-     * Returns whether the node may request a stored URL again without a visitor asking for it. A
+     * Returns whether the node may refresh a stored response without a visitor asking for it. A
      * page with a guessed lifetime may be a link that performs an action, so the preset or the
-     * operator must have turned the setting on explicitly.
-     *
-     * @param setting {@link RouteKey#PREFETCH} or {@link RouteKey#CHECK_HITS}
+     * operator must have turned prefetching on explicitly.
      */
-    public boolean allowsExtraRequest(RouteKey<Boolean> setting, SharingTerms terms) {
-        return get(setting, !terms.isGuessedPage());
+    public boolean mayRefresh(SharingTerms terms) {
+        return get(RouteKey.PREFETCH, terms.isGuessedPage() ? Prefetch.OFF : Prefetch.ON)
+                != Prefetch.OFF;
+    }
+
+    /**
+     * Returns whether the node may refresh a URL as far as its query is concerned. Links with a
+     * query often perform an action, and an application answers any query that a client invents.
+     */
+    public boolean mayRefresh(String key) {
+        int mark = key.indexOf('?');
+        List<Glob> names = get(RouteKey.PREFETCH_QUERY);
+        return mark < 0
+                || Stream.of(key.substring(mark + 1).split("[&;]", -1))
+                        .map(parameter -> parameter.split("=", 2)[0])
+                        .allMatch(name -> names.stream().anyMatch(each -> each.matches(name)));
+    }
+
+    /** Like {@link #mayRefresh(SharingTerms)}, but for comparing a hit with the origin. */
+    public boolean mayCheck(SharingTerms terms) {
+        return get(RouteKey.CHECK_HITS, !terms.isGuessedPage());
     }
 
     /**
@@ -697,7 +716,9 @@ public final class Route {
      * restrictions. So are observed sites, whose visitors would gain nothing.
      */
     public boolean mayPrefetch() {
-        return get(RouteKey.PREFETCH) && servesFromCache() && !access.isRestricted();
+        return get(RouteKey.PREFETCH) != Prefetch.OFF
+                && servesFromCache()
+                && !access.isRestricted();
     }
 
     /**

@@ -388,11 +388,16 @@ public final class RouteKey<T> {
     public static final RouteKey<Boolean> CHECK_HITS =
             onOrOff("check-hits").byDefault(true).opensUnless(isOn -> isOn);
 
-    /** The values {@code on} and {@code off} of {@code prefetch}. */
-    public static final RouteKey<Boolean> PREFETCH =
-            RouteKey.<Boolean>of("prefetch", Prefetch::readOnOrOff)
-                    .byDefault(true)
-                    .opensUnless(isOn -> !isOn);
+    /** The values {@code off}, {@code on} and {@code warm} of {@code prefetch}. */
+    public static final RouteKey<Prefetch> PREFETCH =
+            RouteKey.<Prefetch>of("prefetch", Prefetch::readLevel)
+                    .byDefault(Prefetch.ON)
+                    .opensUnless(level -> level == Prefetch.OFF);
+
+    /** The query parameters that merely name a page, so that its URL may be refreshed. */
+    public static final RouteKey<List<Glob>> PREFETCH_QUERY =
+            list("prefetch-query", KeyNormalizer.MAX_PARAMETERS, Glob::ofParameter)
+                    .byDefault(List.of());
 
     /**
      * The value {@code read-ahead} of {@code prefetch}. It has its own key so that naming it leaves

@@ -262,7 +262,8 @@ class ReadAheadTest {
         activate(
                 rule("5").with(RouteKey.DENY, List.of(AddressRange.parse("127.0.0.1"))),
                 rule("6").with(RouteKey.SIGNED_URLS, new SignedUrls(List.of("0123456789abcdef"))),
-                Rules.of(Glob.of("7"), List.of(origin.address())).with(RouteKey.PREFETCH, false),
+                Rules.of(Glob.of("7"), List.of(origin.address()))
+                        .with(RouteKey.PREFETCH, Prefetch.OFF),
                 rule("**"));
         read("/%d", 1, 4);
         assertThat(guesses()).containsExactly("/4", "/8");

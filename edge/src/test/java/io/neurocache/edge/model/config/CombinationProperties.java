@@ -66,7 +66,7 @@ class CombinationProperties {
                     rule -> rule.with(RouteKey.RATE_LIMIT, limit(1)),
                     rule -> rule.with(RouteKey.RATE_LIMIT, limit(1000)),
                     rule -> rule.with(RouteKey.CACHE, false),
-                    rule -> rule.with(RouteKey.PREFETCH, false),
+                    rule -> rule.with(RouteKey.PREFETCH, Prefetch.OFF),
                     rule -> rule.with(RouteKey.REQUEST_HEADERS, Rules.fields(Map.of("X-User", ""))),
                     rule -> rule.with(RouteKey.TTL, Duration.ofHours(1)),
                     rule -> rule.with(RouteKey.DEFAULT_TTL, Duration.ofHours(1)),

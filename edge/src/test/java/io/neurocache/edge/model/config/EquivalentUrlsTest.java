@@ -24,7 +24,7 @@ final class EquivalentUrlsTest {
     /** Returns a rule that both restricts and shares, so that all match levels are relevant. */
     private static Rule rule(String path, Conditions conditions) {
         return new Rule(Glob.of(path), conditions, Rule.Source.NONE)
-                .with(RouteKey.PREFETCH, false)
+                .with(RouteKey.PREFETCH, Prefetch.OFF)
                 .with(RouteKey.TTL, Duration.ofHours(1));
     }
 

@@ -14,6 +14,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.SetCookie;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -436,23 +437,24 @@ final class RulesAddUpTest {
                     """
                     # site               | route            | on    | read-ahead
                     preset: django       | read-ahead       |       | true
-                    preset: wordpress    | read-ahead       | true  | true
-                    preset: django       | on               | true  | false
-                    preset: django       | [on, read-ahead] | true  | true
-                    prefetch: read-ahead | on               | true  | true
-                    prefetch: read-ahead | off              | false | false
-                    prefetch: off        | read-ahead       | false | true
+                    preset: wordpress    | read-ahead       | WARM  | true
+                    preset: django       | on               | ON    | false
+                    preset: django       | [on, read-ahead] | ON    | true
+                    prefetch: read-ahead | on               | ON    | true
+                    prefetch: read-ahead | off              | OFF   | false
+                    prefetch: read-ahead | warm             | WARM  | true
+                    prefetch: off        | read-ahead       | OFF   | true
                     observe: on          | read-ahead       |       | false
                     """)
     void kindsOfPrefetchingAddUp(
-            String site, String value, @Nullable Boolean isOn, boolean readsAhead)
+            String site, String value, @Nullable Prefetch level, boolean readsAhead)
             throws Exception {
         String file =
                 "sites: [{ hosts: '*', origin: 3000, %s, routes: [{ path: /a, prefetch: %s }] }]"
                         .formatted(site, value);
         Route route = route(read(file), "/a");
 
-        assertEquals(isOn, route.find(RouteKey.PREFETCH));
+        assertEquals(level, route.find(RouteKey.PREFETCH));
         assertEquals(readsAhead, route.readsAhead());
     }
 }
