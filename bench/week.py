@@ -3,7 +3,10 @@
 
 All caches run at the same time and receive the same requests, each in front of its own stand-in
 for WordPress. They share a clock, which libfaketime moves ahead whenever they
-have nothing to do. A week of a small blog can take most of an hour on a busy machine.
+have nothing to do. Each node adds a few minutes to a week of a small blog.
+
+The script adds edits to those in the log, and each edit changes every page. The purge plugins
+of nginx and Varnish see all edits, and their warmers may spend the renders that a node spends.
 
 The results are printed as a Markdown table. They exclude the first quarter of the replay, during
 which the caches fill.
@@ -17,10 +20,13 @@ On Debian: apt install nginx varnish libfaketime iproute2
 
 import argparse
 import contextlib
+import html
 import http.client
 import http.server
 import itertools
+import math
 import os
+import random
 import re
 import socket
 import subprocess
@@ -34,7 +40,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 import access_log  # noqa: E402
 import sites  # noqa: E402
-from access_log import EDIT, FILE, PAGE  # noqa: E402
+from access_log import EDIT, FILE, PAGE, Request  # noqa: E402
 from launcher import NEUROD, Clock, Failure, Node, Program, is_listening  # noqa: E402
 from stale import enter_namespace  # noqa: E402
 
@@ -50,9 +56,15 @@ MAX_EARLY_SECONDS = {PAGE: 30, EDIT: 1, FILE: MAX_STEP_SECONDS}
 WAKE_UP_MILLIS = 10
 # After this long without a request, the prediction thread has had its turn.
 QUIET_SECONDS = 1.5 * WAKE_UP_MILLIS / 1000
-MAX_WAIT_SECONDS = 60
-# A cache warmer fetches this many pages again, shortly before they would be ten hours old.
-WARMED_PAGES, WARMER_SECONDS = 150, 10 * HOUR - 6 * MINUTE
+# A node may need minutes to refresh all pages of a large site after an edit.
+MAX_WAIT_SECONDS = 5 * MINUTE
+# A warmer for nginx or Varnish refreshes a page at this age, shortly before it may no longer be served.
+WARMER_SECONDS = 10 * HOUR - 3 * MAX_STEP_SECONDS
+# It always refreshes this many of the best pages, even if it has to make up for those renders later.
+BEST_PAGES = 150
+# An editor saves a post at the first of these paths. The second stands for a scheduler, which bypasses the cache.
+SAVED, SCHEDULED = "/wp-admin/post.php", "/wp-cron.php"
+BASELINE, DEFAULT_NODE = "nginx, ten minutes", "NeuroCache by default"
 FILLER = "<p>This paragraph gives the page a realistic length.</p>" * 200
 CAMPAIGN_QUERY = r"\?((utm_\w+|gclid|fbclid)=[^&]*&?)+$"
 
@@ -80,11 +92,13 @@ class WordPress(http.server.ThreadingHTTPServer):
 
     request_queue_size = 128
 
-    def __init__(self, content):
+    def __init__(self, content, clock):
         super().__init__(("127.0.0.1", next(PORTS)), WordPressHandler)
-        self.content = content
+        self.content, self.clock = content, clock
         self.lock = threading.Lock()
         self.counts = Counter()
+        # The time at which each page was last rendered, if that was after the last edit.
+        self.render_times = {}
         self.last_active = 0
         self.page_headers = {}
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -107,15 +121,16 @@ class WordPressHandler(http.server.BaseHTTPRequestHandler):
             # The number is in a header, because it would otherwise make every render of a page look like a change.
             headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders"),
                        "Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
+            self.server.render_times[cache_key(self.path)] = self.server.clock.seconds()
             text = f"Edition {content.edition}, version {content.version(self.path)}"
-            page = f"<html><head></head><body><p>{text}</p>{FILLER}</body></html>"
+            page = f"<html><head></head><body><h1>{html.escape(path)}</h1><p>{text}</p>{FILLER}</body></html>"
             self.respond(200, headers | self.server.page_headers, page)
         else:
             self.poll(path)
 
     def do_POST(self):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if self.path != "/wp-admin/post.php":
+        if self.path != SAVED:
             return self.poll(self.path.partition("?")[0])
         self.respond(302, {"Location": f"http://{HOST}/wp-admin/post.php?post=1&action=edit&message=1",
                            "Cache-Control": "no-cache, must-revalidate, max-age=0"})
@@ -149,12 +164,15 @@ class WordPressHandler(http.server.BaseHTTPRequestHandler):
 class Cache:
     """A cache in front of its own WordPress, with the counts for its row of the table."""
 
-    def __init__(self, name, content):
-        self.name, self.port, self.origin = name, next(PORTS), WordPress(content)
+    def __init__(self, name, content, clock):
+        self.name, self.port, self.origin = name, next(PORTS), WordPress(content, clock)
         self.counts, self.errors = Counter(), Counter()
         # The origin's counts at the start of the measurement.
         self.earlier = Counter()
-        self.has_warmer = False
+
+    def measured(self, name):
+        """Returns the origin's renders or polls since the start of the measurement."""
+        return self.origin.counts[name] - self.earlier[name]
 
     def send(self, method, target, headers, address="127.0.0.1", body=None):
         """Sends a request, and returns the connection without waiting for the response."""
@@ -170,25 +188,41 @@ class Cache:
                 self.errors[response.status] += 1
             return response.headers, response.read().decode()
 
-    def allow_stale(self, lifetime, grace):
-        """Lets the cache serve an expired page while it refreshes it. Only the origin can limit this time for nginx."""
+
+class Peer(Cache):
+    """A conventional cache. Its subclasses launch the program, and purge it as a plugin would."""
+
+    def start(self, cleanup, clock, lifetime, grace=0, has_plugin=True, has_warmer=False, renders_of=None):
+        """Starts the cache. Beyond the best pages, its warmer may spend the renders of the row `renders_of`."""
+        self.has_plugin, self.has_warmer, self.renders_of = has_plugin, has_warmer, renders_of
         if grace:
+            # Only the origin can limit how long nginx serves an expired page while it refreshes it.
             self.origin.page_headers = {"Cache-Control": f"s-maxage={lifetime}, stale-while-revalidate={grace}"}
+        self.launch(cleanup, clock, lifetime, grace)
 
     def after_edit(self):
-        """Does what a purge plugin would do, if the cache has one."""
+        if self.has_plugin:
+            self.purge()
+            self.origin.render_times.clear()
+
+    def warm(self, ranking, max_renders):
+        """Refreshes the pages that are purged or nearly too old, from the best one down, while renders are left."""
+        oldest = self.origin.clock.seconds() - WARMER_SECONDS
+        for rank, page in enumerate(ranking):
+            if rank >= BEST_PAGES and self.measured("renders") >= max_renders:
+                return
+            if self.origin.render_times.get(page, 0) < oldest:
+                self.receive(self.send("GET", page, {"X-Refresh": "1"}))
 
 
-class Nginx(Cache):
-    def start(self, cleanup, clock, lifetime, purges, grace=0, has_warmer=False):
-        self.allow_stale(lifetime, grace)
-        self.has_warmer = has_warmer
+class Nginx(Peer):
+    def launch(self, cleanup, clock, lifetime, grace):
         refresh = "proxy_cache_background_update on" if grace else "proxy_cache_use_stale updating"
         server = sites.Server(cleanup, Path(cleanup.enter_context(tempfile.TemporaryDirectory())), self.port,
                               sites.ALL_CORES, clock.env)
-        self.purged_directory = server.home / "cache" if purges else None
+        self.directory = server.home / "cache"
         sites.run_nginx(server, f"""
-            access_log off; proxy_cache_path {server.home}/cache keys_zone=all:64m inactive=1d use_temp_path=off;
+            access_log off; proxy_cache_path {self.directory} keys_zone=all:64m inactive=1d use_temp_path=off;
             map $request_uri $page {{ "~^([^?]*){CAMPAIGN_QUERY}" $1; default $request_uri; }}
             server {{
                 listen {self.port}; open_file_cache off;
@@ -199,16 +233,14 @@ class Nginx(Cache):
                 }}
             }}""")
 
-    def after_edit(self):
+    def purge(self):
         # The free version of nginx has no purge command, so plugins delete its files.
-        for file in self.purged_directory.iterdir() if self.purged_directory else ():
+        for file in self.directory.iterdir():
             file.unlink()
 
 
-class Varnish(Cache):
-    def start(self, cleanup, clock, lifetime, purges, grace=0, has_warmer=False):
-        self.allow_stale(lifetime, grace)
-        self.purges, self.has_warmer = purges, has_warmer
+class Varnish(Peer):
+    def launch(self, cleanup, clock, lifetime, grace):
         home = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         (home / "site.vcl").write_text(f"""vcl 4.1;
             backend default {{ .host = "127.0.0.1:{self.origin.server_port}"; }}
@@ -227,24 +259,23 @@ class Varnish(Cache):
         cleanup.callback(program.kill)
         program.launch(lambda: "Child starts" in program.output() and is_listening(self.port))
 
-    def after_edit(self):
-        if self.purges:
-            self.receive(self.send("BAN", "/", {}))
+    def purge(self):
+        self.receive(self.send("BAN", "/", {}))
 
 
 class NeuroCache(Cache):
-    def start(self, cleanup, clock, neurod, options=(), model="shipped"):
-        site = {"origin": f"http://127.0.0.1:{self.origin.server_port}", "http": "serve", "preset": "wordpress"}
-        probe = {"origin": f"http://127.0.0.1:{WordPress(Content()).server_port}", "http": "serve", "preset": "none",
-                 "default-ttl": "365d", "max-ttl": "365d", "prefetch": "off"}
-        # The optimizing compiler and the trimming of memory after each wake-up would only use up CPU time.
-        java_options = "-XX:TieredStopAtLevel=1 -XX:TrimNativeHeapInterval=0"
+    def start(self, cleanup, clock, neurod, settings, model="shipped"):
+        site = {"origin": f"http://127.0.0.1:{self.origin.server_port}", "http": "serve"} | settings
+        probe = {"origin": f"http://127.0.0.1:{WordPress(Content(), clock).server_port}", "http": "serve",
+                 "preset": "none", "default-ttl": "365d", "max-ttl": "365d", "prefetch": "off"}
+        # The optimizing compiler would only use up CPU time, and so would returning memory after each step of the clock.
+        java_options = "-XX:TieredStopAtLevel=1 -XX:TrimNativeHeapInterval=0 -XX:G1PeriodicGCInterval=0 -Xms256m"
         if model == "rate":
             # A node that cannot load ONNX Runtime falls back to counting.
             java_options += " -Donnxruntime.native.onnxruntime4j_jni.skip=true"
         self.model = model
         self.node = cleanup.enter_context(Node(
-            "--slab-size", "256m", "--limit", "io-threads=1", *options, ports=(next(PORTS), next(PORTS)), neurod=neurod,
+            "--slab-size", "256m", "--limit", "io-threads=1", ports=(next(PORTS), next(PORTS)), neurod=neurod,
             origins={"listen": [{"http": f"127.0.0.1:{self.port}"}], "sites": {HOST: site, PROBE_HOST: probe}},
             env=clock.env | {"NEURO_JAVA_OPTS": java_options, "FAKETIME_WAIT_MS": str(WAKE_UP_MILLIS)}))
         cleanup.callback(self.node.kill)
@@ -286,8 +317,9 @@ class Replay:
     def __init__(self, caches, content, clock):
         self.caches, self.content, self.clock = caches, content, clock
         self.nodes = [cache for cache in caches if isinstance(cache, NeuroCache)]
+        self.peers = [cache for cache in caches if isinstance(cache, Peer)]
         self.addresses = {}
-        # The requests for each page by clients that do not call themselves robots.
+        # The weighted visits to each page so far, by which the peers' warmers rank it.
         self.popularity = Counter()
         self.last_active = 0
 
@@ -295,14 +327,11 @@ class Replay:
         """Replays the requests, and leaves the counts of the last three quarters in the caches."""
         first, length = requests[0].time, requests[-1].time - requests[0].time
         lead, is_measuring, days = self.clock.seconds() - first, False, 0
-        next_warming = self.clock.seconds() + WARMER_SECONDS
         for request in requests:
             tolerance = 1 if request.is_person and request.kind == PAGE else MAX_EARLY_SECONDS[request.kind]
             while (gap := request.time + lead - self.clock.seconds()) > tolerance:
                 self.step(min(gap, MAX_STEP_SECONDS))
-                if self.clock.seconds() >= next_warming:
-                    next_warming += WARMER_SECONDS
-                    self.run_warmers()
+                self.run_warmers()
             if not is_measuring and request.time >= first + length / 4:
                 is_measuring = True
                 for cache in self.caches:
@@ -311,6 +340,9 @@ class Replay:
             if request.time >= first + (days + 1) * DAY:
                 days += 1
                 print(f"Replayed {days} of {length / DAY:.0f} days.", file=sys.stderr)
+            if request.kind == EDIT:
+                # A refresh that is still in progress would put an old page back after a plugin's purge.
+                self.settle()
             self.content.apply(request)
             {PAGE: self.view, FILE: self.load_file, EDIT: self.edit}[request.kind](request)
             self.last_active = time.monotonic()
@@ -337,14 +369,16 @@ class Replay:
                    "the caches are still busy")
 
     def run_warmers(self):
-        """Does what a cron job would do that takes the most requested pages from the access log so far."""
-        for cache in self.caches:
-            for page, _ in self.popularity.most_common(WARMED_PAGES if cache.has_warmer else 0):
-                cache.receive(cache.send("GET", page, {"X-Refresh": "1"}))
+        """Gives the peers' warmers their turn. The nodes have just had theirs, so their renders are known."""
+        ranking = [page for page, _ in self.popularity.most_common()]
+        renders = {cache.name: cache.measured("renders") for cache in self.caches}
+        for peer in self.peers:
+            if peer.has_warmer:
+                peer.warm(ranking, renders[peer.renders_of] if peer.renders_of else 0)
 
     def view(self, request):
-        if not access_log.ROBOT.search(request.user_agent):
-            self.popularity[re.sub(CAMPAIGN_QUERY, "", request.target)] += 1
+        weight = 1000 if request.is_person else 1 if access_log.ROBOT.search(request.user_agent) else 100
+        self.popularity[cache_key(request.target)] += weight
         renders = [cache.origin.counts["renders"] for cache in self.caches]
         responses = self.get(self.caches, request, "document")
         if request.is_person:
@@ -377,13 +411,21 @@ class Replay:
     def edit(self, request):
         headers = {"Cookie": "wordpress_logged_in_0=editor", "Content-Type": "application/x-www-form-urlencoded"}
         for cache in self.caches:
-            cache.receive(cache.send("POST", "/wp-admin/post.php", headers, self.address(request), "action=editpost"), 302)
-            cache.after_edit()
+            cache.counts["edits"] += 1
+            if request.target != SCHEDULED:
+                cache.receive(cache.send("POST", SAVED, headers, self.address(request), "action=editpost"), 302)
+        for peer in self.peers:
+            peer.after_edit()
 
     def address(self, request):
         """Returns the loopback address that stands for the client's address."""
         number = self.addresses.setdefault(request.address, len(self.addresses))
         return f"127.{number // 250 % 250 + 1}.{number % 250}.{number // 62_500 + 1}"
+
+
+def cache_key(target):
+    """Returns the key under which nginx and Varnish store a page."""
+    return re.sub(CAMPAIGN_QUERY, "", target)
 
 
 def wait_until(condition, problem):
@@ -395,45 +437,56 @@ def wait_until(condition, problem):
 
 
 def rows(options):
-    """Returns the class and the settings of the cache in each row. The first row is the baseline for the renders."""
-    short, long = {"lifetime": 10 * MINUTE, "purges": False}, {"lifetime": 10 * HOUR, "purges": True}
-    # These are the times of the node's WordPress preset.
-    refreshed = {"lifetime": HOUR, "grace": 9 * HOUR, "purges": True}
+    """Returns the class and the settings of the cache in each selected row. The first row is the baseline."""
     # WordPress's forms may stop working on a page that is more than twelve hours old.
-    day = refreshed | {"grace": 23 * HOUR}
-    warmed = long | {"has_warmer": True}
-    node = {"neurod": options.bin / "neurod"}
-    return {
-        "nginx, ten minutes": (Nginx, short),
-        "Varnish, ten minutes": (Varnish, short),
-        "nginx, ten hours and purges": (Nginx, long),
-        "Varnish, ten hours and purges": (Varnish, long),
-        "nginx, the same with refreshes after one hour": (Nginx, refreshed),
-        "Varnish, the same with refreshes after one hour": (Varnish, refreshed),
-        "nginx, a day with refreshes after one hour": (Nginx, day),
-        "Varnish, a day with refreshes after one hour": (Varnish, day),
-        "nginx, ten hours, purges and a cache warmer": (Nginx, warmed),
-        "Varnish, ten hours, purges and a cache warmer": (Varnish, warmed),
-        "NeuroCache without prefetching": (NeuroCache, node | {"options": ["--prefetch-budget", "0"]}),
-        "NeuroCache with counting in place of GPT-2": (NeuroCache, node | {"model": "rate"}),
-        "NeuroCache by default": (NeuroCache, node),
+    long, refreshed = {"lifetime": 10 * HOUR}, {"lifetime": HOUR, "grace": 9 * HOUR}
+    same_renders = {"has_warmer": True, "renders_of": DEFAULT_NODE}
+    peers = {
+        "ten minutes": {"lifetime": 10 * MINUTE, "has_plugin": False},
+        "purges and refreshes": refreshed,
+        f"purges and a warmer for {BEST_PAGES} pages": long | {"has_warmer": True},
+        "purges and a warmer with the node's renders": long | same_renders,
+        "purges, refreshes and a warmer with the node's renders": refreshed | same_renders,
     }
+    wordpress, generic = {"preset": "wordpress"}, {"preset": "generic"}
+    nodes = {
+        "NeuroCache without prefetching": {"settings": wordpress | {"prefetch": "off"}},
+        "NeuroCache with counting in place of GPT-2": {"settings": wordpress, "model": "rate"},
+        DEFAULT_NODE: {"settings": wordpress},
+        "NeuroCache, generic preset": {"settings": generic},
+        "NeuroCache, generic preset kept warm": {"settings": generic | {"stale-while-revalidate": "9h", "prefetch": "warm"}},
+    }
+    table = {f"{program}, {name}": (kind, settings)
+             for name, settings in peers.items() for program, kind in (("nginx", Nginx), ("Varnish", Varnish))}
+    table |= {name: (NeuroCache, settings | {"neurod": options.bin / "neurod"}) for name, settings in nodes.items()}
+    selected = {name for name in table if re.search(options.rows, name)}
+    needed = {BASELINE} | {table[name][1].get("renders_of") for name in selected}
+    return {name: row for name, row in table.items() if name in selected | needed}
 
 
 def print_table(caches):
-    sent = [cache.origin.counts - cache.earlier for cache in caches]
-    views = caches[0].counts["views"]
-    sites.print_head("cache", ["views that wait", "renders", f"÷ {caches[0].name}", "polls", "views that miss an edit",
+    baseline = caches[0]
+    views, edits = baseline.counts["views"], baseline.counts["edits"]
+    sites.print_head("cache", ["views that wait", "renders", f"÷ {baseline.name}", "polls", "views that miss an edit",
                                "views that differ at all"])
-    for cache, origin in zip(caches, sent):
+    for cache in caches:
         waits, outdated, different = (f"{cache.counts[name] / max(1, views):.1%}"
                                       for name in ("waits", "outdated", "different"))
-        sites.print_row(cache.name, waits, f"{origin['renders']:,}", f"{origin['renders'] / max(1, sent[0]['renders']):.2f}",
-                        f"{origin['polls']:,}", outdated, different)
-    print(f"\nEach row covers {views:,} page views by people.")
+        renders = cache.measured("renders")
+        sites.print_row(cache.name, waits, f"{renders:,}", f"{renders / max(1, baseline.measured('renders')):.2f}",
+                        f"{cache.measured('polls'):,}", outdated, different)
+    print(f"\nEach row covers {views:,} page views by people and {edits:,} edits.")
     for cache in caches:
         for status, count in cache.errors.items():
             print(f"{cache.name} answered {count:,} requests with status {status}. For a person, that counts as a wait.")
+
+
+def invent_edits(start, options):
+    """Divides each day into equal parts, and yields an edit at a random time in each. Every fifth is scheduled."""
+    chance = random.Random(options.seed)
+    for number in range(math.ceil(options.days * options.edits)):
+        moment = start + (number + chance.random()) * DAY / options.edits
+        yield Request(moment, EDIT, "editor", "-", SCHEDULED if number % 5 == 4 else SAVED, "-", "-")
 
 
 def select_requests(options):
@@ -443,6 +496,8 @@ def select_requests(options):
                 if 0 <= each.time - start < options.days * DAY and (options.files or each.kind != FILE)]
     if not requests:
         raise Failure(f"{options.log} has no requests in the combined format on those days")
+    added = (each for each in invent_edits(start, options) if requests[0].time < each.time < requests[-1].time)
+    requests = sorted([*requests, *added], key=lambda each: each.time)
     counts = Counter(each.kind for each in requests)
     print(f"Replaying {counts[PAGE]:,} page requests, {counts[FILE]:,} file requests and {counts[EDIT]:,} edits.")
     return requests
@@ -452,9 +507,8 @@ def run(options, cleanup):
     requests = select_requests(options)
     clock, content, caches = cleanup.enter_context(Clock()), Content(), []
     for name, (kind, settings) in rows(options).items():
-        if not caches or re.search(options.rows, name):
-            caches.append(kind(name, content))
-            caches[-1].start(cleanup, clock, **settings)
+        caches.append(kind(name, content, clock))
+        caches[-1].start(cleanup, clock, **settings)
     replay = Replay(caches, content, clock)
     replay.run(requests)
     print_table(caches)
@@ -468,8 +522,10 @@ def main():
     parser.add_argument("--first-day", type=float, default=0, metavar="DAY",
                         help="the number of days to skip at the start of the log (default: 0)")
     parser.add_argument("--days", type=float, default=7, help="the number of days to replay (default: 7)")
+    parser.add_argument("--edits", type=int, default=3, help="the number of edits to add on each day (default: 3)")
+    parser.add_argument("--seed", type=int, default=1, help="the seed for the times of those edits (default: 1)")
     parser.add_argument("--rows", default="", metavar="REGEX",
-                        help="run only the matching rows, beside nginx with ten minutes (default: all)")
+                        help="run only the matching rows, and those that they are compared with (default: all)")
     parser.add_argument("--no-files", dest="files", action="store_false",
                         help="leave out the requests for images, style sheets and scripts")
     parser.add_argument("--bin", type=Path, default=NEUROD.parent,

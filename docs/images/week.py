@@ -7,10 +7,11 @@ HERE = Path(__file__).resolve().parent
 # The rows of the table that the chart shows, each with a name and a note.
 ROWS = {
     "NeuroCache by default": ("NeuroCache", "default settings"),
-    "nginx, ten hours, purges and a cache warmer": ("nginx", "ten hours, tuned warmer"),
-    "Varnish, ten hours, purges and a cache warmer": ("Varnish", "ten hours, tuned warmer"),
-    "nginx, the same with refreshes after one hour": ("nginx", "ten hours, no warmer"),
-    "Varnish, the same with refreshes after one hour": ("Varnish", "ten hours, no warmer"),
+    "NeuroCache, generic preset kept warm": ("NeuroCache", "generic preset, kept warm"),
+    "nginx, purges and a warmer with the node's renders": ("nginx", "plugin and warmer"),
+    "Varnish, purges and a warmer with the node's renders": ("Varnish", "plugin and warmer"),
+    "nginx, purges and a warmer for 150 pages": ("nginx", "plugin, smaller warmer"),
+    "nginx, purges and refreshes": ("nginx", "plugin, no warmer"),
     "nginx, ten minutes": ("nginx", "ten minutes"),
 }
 PANELS = {"views that wait": "Page views that wait", "renders": "Pages that the application renders"}
@@ -43,7 +44,8 @@ def draw(table):
     parts = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" width="{WIDTH}" height="{height}">',
              f"<style>{STYLE}</style>", '<rect width="100%" height="100%" rx="8" style="fill:var(--page)"/>',
              text(12, 26, "A week of a WordPress blog, replayed", "title"), text(12, 44, "Shorter bars are better", "note")]
-    lines = [(row, TOP + 12 + number * LINE_HEIGHT, "other" if number else "ours") for number, row in enumerate(ROWS)]
+    lines = [(row, TOP + 12 + number * LINE_HEIGHT, "ours" if row.startswith("NeuroCache") else "other")
+             for number, row in enumerate(ROWS)]
     for row, y, style in lines:
         name, note = ROWS[row]
         parts += [text(12, y, name, style), text(104, y, note, "note")]
