@@ -19,8 +19,8 @@ test("the rows of the account add up to what the origins received", () => {
         received: 100,
         received_for_visitors: 70,
         received_for_polls: 2,
-        spent: { refresh: 20, auto: 4 },
-        waits_avoided: { refresh: 11, auto: 5 },
+        spent: { refresh: 20, stale: 4 },
+        waits_avoided: { refresh: 11, stale: 5 },
         waits_caused: { refresh: 1 },
     };
     const account = accountOf([{ predict }, null, { predict }]);
@@ -31,7 +31,7 @@ test("the rows of the account add up to what the origins received", () => {
             .map(({ name, waits, requests }) => [name, waits, requests]),
     ).toEqual([
         ["Refresh", 20, 40],
-        ["Stale (auto)", 10, 8],
+        ["Stale", 10, 8],
         ["Visitors", null, 140],
         ["Polls", null, 4],
         ["Other", null, 8],

@@ -99,8 +99,7 @@ const MECHANISMS = [
     ["refresh", "Refresh", "Fetches an object again before it expires."],
     ["page_files", "Page files", "Fetches the expired files of a requested page."],
     ["refill", "Refill", "Fetches popular objects again after a purge."],
-    ["auto", "Stale (auto)", "Serves an expired copy that has probably not changed."],
-    ["stale", "Stale (fixed window)", "Serves an expired copy within stale-while-revalidate."],
+    ["stale", "Stale", "Serves an expired copy while it is refreshed."],
     ["zones", "Zones", "Copies popular objects from other nodes."],
     ["read_ahead", "Read-ahead", "Fetches the next URLs of a numbered sequence."],
 ] as const;

@@ -12,6 +12,5 @@ module io.neurocache.base {
     requires static transitive org.jspecify;
 
     exports io.neurocache.base;
-    exports io.neurocache.base.staleness;
     exports io.neurocache.base.x509;
 }

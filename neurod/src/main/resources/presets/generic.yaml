@@ -1,12 +1,13 @@
 application: Any application
 summary: >-
-  Pages are cached for a minute for visitors without a session, even if they are marked private or
-  set a cookie. Pages with a form or a random value pass through. A signed-in visitor's write
-  expires the pages.
+  Pages are cached for visitors without a session, even if they are marked private or set a cookie.
+  They are fresh for a minute, and are served for the rest of an hour while they are refreshed.
+  Pages with a form or a random value pass through. A signed-in visitor's write expires the pages.
 
 sharing: guest-pages
 # The lifetime is short, because changes that do not pass through the node expire nothing.
 default-ttl: 1m
+stale-while-revalidate: 59m
 # Requesting a page of an unknown application may have side effects.
 prefetch: off
 routes:

@@ -11,7 +11,7 @@ recognize:
 marks-pages: on
 
 # WordPress does not specify a lifetime. Edits expire the pages, so these only limit the delay of other
-# changes. Their sum must stay below 12 hours, after which the nonces in forms start to expire.
+# changes. The window always ends after ten hours, because the nonces in forms expire after twelve.
 default-ttl: 1h
 stale-while-revalidate: 9h
 # Requesting a cacheable page has no side effects.

@@ -1,7 +1,7 @@
 package io.neurocache.edge;
 
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FailedRefreshes;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -13,7 +13,6 @@ import io.neurocache.edge.http.rules.VariantSet;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.config.NameParser;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -46,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheInspector {
     private final ActiveFills fills;
-    private final ChangeTracker changes;
+    private final FailedRefreshes failedRefreshes;
     private final RequestHistory history;
 
     private final StoredObjects objects;
@@ -57,10 +56,10 @@ public final class CacheInspector {
             EdgeContext context,
             StoredObjects objects,
             ActiveFills fills,
-            ChangeTracker changes,
+            FailedRefreshes failedRefreshes,
             RequestHistory history) {
         this.fills = fills;
-        this.changes = changes;
+        this.failedRefreshes = failedRefreshes;
         this.history = history;
 
         this.objects = objects;
@@ -297,11 +296,11 @@ public final class CacheInspector {
 
     private @Nullable StoredCopy copy(String key, CacheRequest request) {
         try (ObjectRef stored = acquire(key, request.routeIdentity())) {
-            return stored == null ? null : copy(key, request.route(), stored);
+            return stored == null ? null : copy(key, stored);
         }
     }
 
-    private @Nullable StoredCopy copy(String key, @Nullable Route route, ObjectRef stored) {
+    private @Nullable StoredCopy copy(String key, ObjectRef stored) {
         StoredHead head = stored.head();
         ActivePurges purges = context.cluster().activePurges();
         Verdict verdict = head.verdict(purges, key);
@@ -312,10 +311,9 @@ public final class CacheInspector {
                 : new StoredCopy(
                         head.status(),
                         OriginResponse.shown(head.response()),
-                        freshness,
+                        failedRefreshes.afterFailedRefresh(stored, freshness),
                         head.isUpload(),
                         stored.contentLength(),
-                        objects.variants().count(key),
-                        changes.describe(route, key, stored));
+                        objects.variants().count(key));
     }
 }

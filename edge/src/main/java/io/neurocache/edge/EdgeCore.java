@@ -8,12 +8,11 @@ import io.neurocache.edge.cache.Uploads;
 import io.neurocache.edge.cache.audit.Auditor;
 import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FailedRefreshes;
 import io.neurocache.edge.cache.fill.FillReports;
 import io.neurocache.edge.cache.fill.HintLearner;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
-import io.neurocache.edge.cache.fill.StaleRules;
 import io.neurocache.edge.cache.inspection.PageInspector;
 import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
@@ -75,7 +74,6 @@ import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RefusedPurges;
 import io.neurocache.edge.model.insight.RequestHistory;
-import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.edge.model.insight.TrafficRecorder;
 import io.neurocache.edge.model.insight.UploadStatus;
 import io.neurocache.edge.model.insight.UrlReport;
@@ -141,7 +139,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Invalidator invalidator;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
-    private final StaleRules staleRules;
+
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> httpsSitePorts = List.of();
@@ -235,7 +233,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         inspections = environment.worker("edge-catalog");
         upstreams.exchangeSitePorts(
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
-        staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
+
         Path marksFile = Path.of(storage.slab().home() + ".marks");
         upstreams.wrapCalls(
                 new PageInspector(
@@ -247,8 +245,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         var stored = new StoredResponses(store, objects.variants());
         auditor = new Auditor(context, stored, upstreams, inspections);
-        var changes = new ChangeTracker(context, staleRules, auditor);
-        fills = new ActiveFills(context, objects, upstreams, compressor, changes, hints, allowance);
+        var failedRefreshes = new FailedRefreshes(context.clock());
+        fills =
+                new ActiveFills(
+                        context, objects, upstreams, compressor, failedRefreshes, hints, allowance);
         fills.observe(new FillReports(context, history));
         fills.observe(new HintLearner(hints));
 
@@ -261,7 +261,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         objects.variants(),
                         fills,
                         hints,
-                        changes,
+                        failedRefreshes,
                         invalidator,
                         upstreams,
                         routes::get,
@@ -285,7 +285,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                                         stored,
                                         fills,
                                         hints,
-                                        changes,
                                         invalidator,
                                         forwarder,
                                         auditor),
@@ -297,7 +296,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         compressor,
                         upstreams,
                         fills,
-                        changes,
+                        failedRefreshes,
                         hints,
                         allowance,
                         invalidator,
@@ -315,7 +314,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         addToHistory.andThen(safeObservers.starts()),
                         safeObservers.responses(),
                         counters.bytesToPeers);
-        inspector = new CacheInspector(context, objects, fills, changes, history);
+        inspector = new CacheInspector(context, objects, fills, failedRefreshes, history);
 
         Path buildFile = Path.of(storage.slab().home() + ".builds");
         builds =
@@ -551,11 +550,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return route != null && route.isCached() && route.get(RouteKey.CHECK_HITS);
     }
 
-    /** Returns how often the expired responses of each route turned out to have changed. */
-    public List<RouteChanges> changes() {
-        return staleRules.counts();
-    }
-
     public LearnedCookies learnedCookies() {
         return upstreams.learnedCookies();
     }
@@ -741,7 +735,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         contents.close();
         inspections.close();
-        staleRules.save();
+
         objects.close();
         store.close();
     }

@@ -105,9 +105,9 @@ class ArchitectureTest {
     private static final String BELOW_THE_CORE =
             "(http|client|store)\\..*"
                 + "|model\\.(coherence|config|environment|eviction|exchange|tls)\\..*"
-                + "|model\\.insight\\.(CacheObserver|CopyChanges|EdgeCounters|ErrorBarrier"
+                + "|model\\.insight\\.(CacheObserver|EdgeCounters|ErrorBarrier"
                 + "|Mechanism|MechanismCounts|OriginError|OriginRefusals|OriginResponse|OriginSample"
-                + "|RequestHistory|RouteChanges)";
+                + "|RequestHistory)";
 
     @ArchTest
     static final ArchRule theCoreDoesNotDependOnOptionalFeatures =
@@ -206,7 +206,6 @@ class ArchitectureTest {
                     .resideInAnyPackage(
                             ROOT + "..",
                             "io.neurocache.base",
-                            "io.neurocache.base.staleness",
                             "io.neurocache.slab",
                             "java.lang..",
                             "java.util..",

@@ -582,8 +582,8 @@ class NodeCommandsIT {
                 """
                 {"storage":{"evictions":%d},"predict":{%s,"origins":{"shop":{%s}},"budget":0.25,
                 "model":"rate","model_problem":"no library","policy":"ppo",
-                "waits_avoided":{"refresh":11,"auto":5},"waits_caused":{"refresh":1},
-                "spent":{"refresh":20,"auto":4},"received":100,"received_for_visitors":70,
+                "waits_avoided":{"refresh":11,"stale":5},"waits_caused":{"refresh":1},
+                "spent":{"refresh":20,"stale":4},"received":100,"received_for_visitors":70,
                 "received_for_polls":2,
                 "forecasts_checked":{"0-20":0,"20-40":10},"forecasts_expected":{"20-40":2.5},
                 "forecasts_visited":{"20-40":3},"policy_updates":7,
@@ -596,7 +596,7 @@ class NodeCommandsIT {
                 Since the nodes started:
                 MECHANISM   WAITS_AVOIDED  ORIGIN_REQUESTS
                 refresh     10             20
-                auto        5              4
+                stale       5              4
                 (visitors)  -              70
                 (polls)     -              2
                 (other)     -              4

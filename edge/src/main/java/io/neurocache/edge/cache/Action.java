@@ -12,11 +12,6 @@ public enum Action {
     /** Serve the response although it is stale, and validate it in the background. */
     SERVE_AND_REVALIDATE,
 
-    /**
-     * Do the same under {@code stale-while-revalidate: auto}, or {@link #VALIDATE} if the budget
-     * for that is used up.
-     */
-    SERVE_AUTO_STALE,
     /** Validate the response first. The stale response may still be served if the origin fails. */
     VALIDATE,
     /**

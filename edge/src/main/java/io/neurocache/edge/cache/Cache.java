@@ -1,7 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FailedRefreshes;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.forwarding.ChangeDetector;
@@ -171,7 +171,7 @@ public final class Cache {
             Compressor compressor,
             UpstreamSelector upstreams,
             ActiveFills fills,
-            ChangeTracker changes,
+            FailedRefreshes failedRefreshes,
             KeyHints hints,
             OriginAllowance allowance,
             Invalidator invalidator,
@@ -192,7 +192,7 @@ public final class Cache {
         var throttle = new Throttle(allowance, counters);
         var originLog = new OriginLog(clock, history);
         var backoff = new UploadBackoff(cluster);
-        var stalePolicy = new StalePolicy(cluster, changes, fills, upstreams.origins());
+        var stalePolicy = new StalePolicy(cluster, failedRefreshes, fills, upstreams.origins());
         this.errors = new CacheErrors(responses, upstreams::self);
         this.responder = new Responder(clock, upstreams, allowance);
         this.forwarder =

@@ -21,7 +21,6 @@ import io.neurocache.edge.cache.response.CacheErrors;
 import io.neurocache.edge.cache.response.Responder;
 import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.client.OriginClient;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Freshness;
@@ -67,9 +66,6 @@ final class Lookup {
      * The {@code Cache-Status} detail for a hit that is served after the node's lease has expired.
      */
     private static final String LEASE_LOST = "lease-lost";
-
-    /** The {@code Cache-Status} detail for a hit under {@code stale-while-revalidate: auto}. */
-    private static final String AUTO_STALE = "auto-stale";
 
     private final SteadyClock clock;
     private final Cluster cluster;
@@ -202,9 +198,10 @@ final class Lookup {
         StoredHead head = object.head();
         Verdict verdict = head.verdict(cluster.activePurges(), request.key());
         long now = clock.millis();
-        Freshness freshness =
-                stalePolicy.afterFailedRefresh(object, freshnessFor(request, head, verdict));
         CacheControl.Request directives = CacheControl.ofRequest(request.head().fields());
+        Freshness freshness =
+                stalePolicy.withRemainingWindow(
+                        exchange, request, object, freshnessFor(request, head, verdict), now);
         Reuse reuse = Reuse.decide(directives, freshness, now);
 
         // Check the lease last, in case it expired while this thread was suspended in one of the
@@ -235,10 +232,6 @@ final class Lookup {
             action = adjust(action, requester, request);
         }
 
-        if (RequestRules.isMerelyExpired(action, reuse, verdict, leased)
-                && stalePolicy.allowsAutoStale(exchange, request, directives, object)) {
-            action = Action.SERVE_AUTO_STALE;
-        }
         perform(exchange, request, attempt, action, object, verdict, leaseDetail(leased, mayServe));
     }
 
@@ -262,13 +255,7 @@ final class Lookup {
         switch (action) {
             case SERVE, SERVE_STALE, SERVE_AND_REVALIDATE ->
                     hit(exchange, request, attempt, action, object, detail);
-            case SERVE_AUTO_STALE -> {
-                if (stalePolicy.tryCountAutoStale(exchange, request, object)) {
-                    hit(exchange, request, attempt, action, object, AUTO_STALE);
-                } else {
-                    replace(exchange, request, attempt, Action.VALIDATE, object, verdict);
-                }
-            }
+
             case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY ->
                     replace(exchange, request, attempt, action, object, verdict);
         }
@@ -374,12 +361,8 @@ final class Lookup {
             ObjectRef object,
             String detail) {
         StoredHead head = object.head();
-        if (action == Action.SERVE_AND_REVALIDATE || action == Action.SERVE_AUTO_STALE) {
-            Purpose purpose =
-                    action == Action.SERVE_AUTO_STALE
-                            ? Purpose.AUTO_REVALIDATION
-                            : Purpose.REVALIDATION;
-            CacheRequest sent = planner.revalidation(request, purpose, head);
+        if (action == Action.SERVE_AND_REVALIDATE) {
+            CacheRequest sent = planner.revalidation(request, head);
             FillRequest fetch = sent.toFetch(exchange.visitor(), invalidator::isUnsettled);
             // Without the cookies that the cache ignores, a failure does not show an outage.
             boolean isFiltered = sent.unfiltered(exchange.request(), exchange.visitor()) != null;

@@ -202,14 +202,6 @@ final class RequestRules {
         return peer.acceptsStale() ? SERVE_STALE : BAD_GATEWAY;
     }
 
-    /**
-     * Returns whether the response's age is the only reason why a request has to wait. Only then
-     * may {@code stale-while-revalidate: auto} serve the response instead.
-     */
-    static boolean isMerelyExpired(Action action, Reuse reuse, Verdict verdict, boolean isLeased) {
-        return action == VALIDATE && reuse == Reuse.STALE && verdict == Verdict.CURRENT && isLeased;
-    }
-
     private static Action staleFor(Peer peer) {
         return switch (peer.staleUse()) {
             case SERVE_AND_REFRESH -> peer.onlyIfCached() ? SERVE_STALE : SERVE_AND_REVALIDATE;

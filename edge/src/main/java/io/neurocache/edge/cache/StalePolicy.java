@@ -1,9 +1,9 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.base.ContentKind;
 import io.neurocache.edge.cache.RequestRules.StaleUse;
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FailedRefreshes;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.client.OriginClient;
@@ -13,23 +13,19 @@ import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.coherence.Cluster;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
-import java.util.Objects;
 
 /**
- * Supplements the HTTP caching rules by deciding when peers and the clients of routes with {@code
- * stale-while-revalidate: auto} may receive a stale response. None of these exceptions applies to a
- * response that may have been soft-purged. It also decides which requests refresh a preset's page.
- * This class is thread-safe.
+ * Supplements the HTTP caching rules by deciding which requesters may receive a stale response, and
+ * which of them cause a refresh. This class is thread-safe.
  */
 final class StalePolicy {
     /**
      * The number of background fills that a client may cause at once. At this limit, the client
-     * must wait for expired pages and data to be revalidated, and gets a preset's pages without
-     * refreshing them.
+     * must wait for data with an estimated lifetime to be revalidated, and gets a preset's pages
+     * without refreshing them.
      */
     private static final int MAX_FILLS = 8;
 
@@ -40,20 +36,46 @@ final class StalePolicy {
     private static final int MAX_FILLS_FOR_FILES = 64;
 
     private final Cluster cluster;
-    private final ChangeTracker changes;
+    private final FailedRefreshes failedRefreshes;
     private final ActiveFills fills;
     private final OriginClient origins;
 
-    StalePolicy(Cluster cluster, ChangeTracker changes, ActiveFills fills, OriginClient origins) {
+    StalePolicy(
+            Cluster cluster,
+            FailedRefreshes failedRefreshes,
+            ActiveFills fills,
+            OriginClient origins) {
         this.cluster = cluster;
-        this.changes = changes;
+        this.failedRefreshes = failedRefreshes;
         this.fills = fills;
         this.origins = origins;
     }
 
-    /** See {@link ChangeTracker#afterFailedRefresh}. */
-    Freshness afterFailedRefresh(ObjectRef object, Freshness freshness) {
-        return changes.afterFailedRefresh(object, freshness);
+    /**
+     * Returns the freshness by which to judge a copy for a request. Nobody has asked for the window
+     * of an estimated lifetime, so it applies only in normal operation: not while the origin is
+     * failing, not without a lease, and not to a client that limits the age of responses.
+     *
+     * @param freshness the copy's freshness after any soft purges
+     */
+    Freshness withRemainingWindow(
+            Exchange exchange,
+            CacheRequest request,
+            ObjectRef object,
+            Freshness freshness,
+            long nowMillis) {
+        boolean isSuspended =
+                freshness.hasEstimatedWindow()
+                        && !freshness.isFresh(nowMillis)
+                        && (request.route() == null
+                                || origins.isFailing(request.group())
+                                || !cluster.isLeased(cluster.appliedIndex())
+                                || CacheControl.ofRequest(request.head().fields()).maxAge()
+                                        != CacheControl.ABSENT
+                                || hasTooManyFills(exchange, object.head()));
+        return isSuspended
+                ? freshness.withoutStaleWindow()
+                : failedRefreshes.afterFailedRefresh(object, freshness);
     }
 
     /**
@@ -87,39 +109,6 @@ final class StalePolicy {
                         || hasTooManyFills(exchange, object.head())
                 ? StaleUse.SERVE_ONLY
                 : StaleUse.SERVE_AND_REFRESH;
-    }
-
-    /**
-     * Returns whether an expired response may be served because it has probably not changed. Call
-     * {@link #tryCountAutoStale} before serving it.
-     *
-     * <p>A client can decline stale responses, as a browser does on a reload. This adds no load,
-     * because the response has to be revalidated anyway. While the origin is failing, only the
-     * route's settings for outages apply.
-     */
-    boolean allowsAutoStale(
-            Exchange exchange,
-            CacheRequest request,
-            CacheControl.Request directives,
-            ObjectRef object) {
-        Route route = request.route();
-        return route != null
-                && request.peer() == null
-                && !directives.noCache()
-                && directives.maxAge() == CacheControl.ABSENT
-                && directives.minFresh() == CacheControl.ABSENT
-                && !origins.isFailing(request.group())
-                && !hasTooManyFills(exchange, object.head())
-                && changes.mayServe(route, request.key(), object, exchange.visitor());
-    }
-
-    /**
-     * Counts a response that {@link #allowsAutoStale} has allowed; see {@link
-     * ChangeTracker#tryCount}.
-     */
-    boolean tryCountAutoStale(Exchange exchange, CacheRequest request, ObjectRef object) {
-        return changes.tryCount(
-                Objects.requireNonNull(request.route()), object, exchange.visitor());
     }
 
     /**

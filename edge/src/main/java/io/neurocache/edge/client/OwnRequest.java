@@ -72,8 +72,7 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
 
     private static String userAgent(Purpose purpose) {
         return switch (purpose) {
-            case REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, POLL, RECOGNITION ->
-                    USER_AGENT;
+            case REPLACEMENT, REVALIDATION, SLICE, POLL, RECOGNITION -> USER_AGENT;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> USER_AGENT;
             case CHECK -> BROWSER_USER_AGENT;
             case BUILD_CHECK -> "NeuroCache build check";

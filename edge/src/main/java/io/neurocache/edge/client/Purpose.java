@@ -15,8 +15,7 @@ public enum Purpose {
     REPLACEMENT,
     /** The node revalidates a stale response that it has just served. */
     REVALIDATION,
-    /** The node revalidates a response that it has just served as probably unchanged. */
-    AUTO_REVALIDATION,
+
     /** The node fetches a response for an operator, or copies it from a peer. */
     PREFETCH,
     /** The node fetches a response that is about to expire. */
@@ -56,7 +55,7 @@ public enum Purpose {
             case REFRESH -> Optional.of(REFRESH);
             case PAGE_FILES -> Optional.of(PAGE_FILES);
             case REFILL -> Optional.of(REFILL);
-            case AUTO -> Optional.of(AUTO_REVALIDATION);
+
             case STALE -> Optional.of(REVALIDATION);
             case READ_AHEAD -> Optional.of(READ_AHEAD);
             case ZONES -> Optional.empty();
@@ -84,8 +83,7 @@ public enum Purpose {
     /** Returns how {@code max-requests} applies to requests with this purpose. */
     public Limit limit() {
         return switch (this) {
-            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, BUILD_CHECK, POLL ->
-                    Limit.COUNTS;
+            case VISITOR, REPLACEMENT, REVALIDATION, SLICE, BUILD_CHECK, POLL -> Limit.COUNTS;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> Limit.COUNTS;
             case CHECK, RECOGNITION -> Limit.YIELDS;
             case HEALTH -> Limit.EXEMPT;

@@ -1,7 +1,6 @@
 package io.neurocache.edge.http;
 
 import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
-import io.neurocache.edge.http.StructuredDictionary.StringItem;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param checksum the CRC-32C that was computed when the body was first stored. It covers the whole
  *     body, even if this response is a 206. If the body is still arriving, the checksum is sent in
  *     a trailer of the same name.
- * @param changes what the responding node knows about how often the object changes
  * @param isPersonal whether the headers come from a 304 that applies only to the current request.
  *     Such a response has not passed the sharing rules, although its body comes from the cache.
  */
@@ -29,7 +27,6 @@ public record PeerResponseInfo(
         boolean isFetched,
         boolean isUpload,
         OptionalInt checksum,
-        ChangeRecord changes,
         boolean isPersonal) {
     /** The {@code asOfIndex} of an object that was fetched for the current request. */
     public static final long NOW = -1;
@@ -39,8 +36,7 @@ public record PeerResponseInfo(
      * origin.
      */
     public static PeerResponseInfo relayedBy(int member) {
-        return new PeerResponseInfo(
-                member, NOW, true, false, OptionalInt.empty(), ChangeRecord.NONE, false);
+        return new PeerResponseInfo(member, NOW, true, false, OptionalInt.empty(), false);
     }
 
     /**
@@ -48,8 +44,7 @@ public record PeerResponseInfo(
      * response.
      */
     public PeerResponseInfo passedOnBy(int other) {
-        return new PeerResponseInfo(
-                other, asOfIndex, isFetched, isUpload, checksum, changes, isPersonal);
+        return new PeerResponseInfo(other, asOfIndex, isFetched, isUpload, checksum, isPersonal);
     }
 
     /** Parses the header from a response, or returns null if it is missing or invalid. */
@@ -76,9 +71,6 @@ public record PeerResponseInfo(
                 members.get("crc") instanceof IntegerItem(long crc)
                         ? OptionalInt.of((int) crc)
                         : OptionalInt.empty(),
-                members.get("changes") instanceof StringItem(String text)
-                        ? ChangeRecord.ofHex(text)
-                        : ChangeRecord.NONE,
                 StructuredDictionary.TRUE.equals(members.get("personal")));
     }
 
@@ -91,9 +83,6 @@ public record PeerResponseInfo(
                 + (isPersonal ? ", personal" : "")
                 + (checksum.isPresent()
                         ? ", crc=" + Integer.toUnsignedString(checksum.getAsInt())
-                        : "")
-                + (changes.equals(ChangeRecord.NONE)
-                        ? ""
-                        : ", changes=\"" + changes.toHex() + "\"");
+                        : "");
     }
 }

@@ -1,7 +1,6 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.staleness.ChangeHistory;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.slab.SlabWriter;
 import java.io.IOException;
@@ -95,11 +94,6 @@ public final class ObjectRef implements Acquired, AutoCloseable {
     /** Returns the CRC-32C that the body had when it was first stored. */
     public int checksum() {
         return head().copyCount() == 0 ? store.slab().checksum(handle) : head.copies().checksum();
-    }
-
-    /** Returns the history of the object's changes. The body must be complete. */
-    public ChangeHistory history() {
-        return head().changes().historyOf(checksum());
     }
 
     /**

@@ -3,7 +3,6 @@ package io.neurocache.edge.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
-import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.CacheTag;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * byte  0      layout version: {@value #LAYOUT}
  * byte  1      bit 0: the object was uploaded; bits 1-3: see SharingTerms.code;
  *              bit 7: the headers include Cache-Status; bit 6: the body is stored in slices;
- *              bit 5: the response has a change record; bit 4: some clients need it decoded
+ *              bit 5: padding follows the tags; bit 4: some clients need it decoded
  * bytes 2-3    status code
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the applied log index at the time the response was requested
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * bytes 63-66  CRC-32C of the original body, if there are compressed copies
  * bytes 67-68  size of the tags, in 8-byte words
  * from  69     the tags (see TagHashes)
- * then         the change record, if there is one (see ChangeRecord.encode)
+ * then         {@value #PADDING_BYTES} unused bytes, only in responses that an earlier release has stored
  * then         17 bytes per copy: coding, body length, header length and dictionary ID
  * then         the original's header lines, each ending in CRLF, followed by each copy's lines
  * </pre>
@@ -85,7 +84,7 @@ public final class StoredHead {
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final int CACHE_STATUS_BIT = 0x80;
     private static final int SLICED_BIT = 0x40;
-    private static final int CHANGES_BIT = 0x20;
+    private static final int PADDING_BIT = 0x20;
     private static final int GZIP_BIT = 0x10;
     private static final int TERMS_BITS = 0x0E;
     private static final int TERMS_SHIFT = 1;
@@ -99,6 +98,7 @@ public final class StoredHead {
     private static final int CHECKSUM_AT = COPY_COUNT_AT + 1;
     private static final int TAG_COUNT_AT = CHECKSUM_AT + Integer.BYTES;
     private static final int TAGS_AT = TAG_COUNT_AT + Short.BYTES;
+    private static final int PADDING_BYTES = 20;
     private static final int COPY_BYTES = 1 + 2 * Integer.BYTES + Long.BYTES;
 
     /** The copy index that denotes the original response. */
@@ -185,7 +185,9 @@ public final class StoredHead {
         int gzip = !isUpload && CompressionRules.needsDecoding(fields) ? GZIP_BIT : 0;
         int code = (isUpload ? UPLOAD_BIT : 0) | (terms.code() << TERMS_SHIFT);
         meta.put(LAYOUT).put((byte) (code | cacheStatus | sliced | gzip)).putShort((short) status);
-        freshness.writeTo(meta);
+        // A download would fail if the missing slices of an expired response had changed.
+        boolean isTooRisky = sliced != 0 && freshness.hasEstimatedWindow();
+        (isTooRisky ? freshness.withoutStaleWindow() : freshness).writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
         meta.putShort((short) (tags.length / Long.BYTES));
@@ -197,20 +199,6 @@ public final class StoredHead {
         }
         blocks.forEach(meta::put);
         return meta.array();
-    }
-
-    /** Adds a change record to the result of {@link #encode}, without modifying the given array. */
-    public static byte[] withChanges(byte[] meta, ChangeRecord changes) {
-        if (changes.equals(ChangeRecord.NONE)) {
-            return meta;
-        }
-        int at = tagsEnd(MemorySegment.ofArray(meta));
-        return ByteBuffer.allocate(meta.length + ChangeRecord.ENCODED_BYTES)
-                .put(meta, 0, at)
-                .put(changes.encode())
-                .put(meta, at, meta.length - at)
-                .put(1, (byte) (meta[1] | CHANGES_BIT))
-                .array();
     }
 
     /** Returns this metadata re-encoded with a different freshness and log index. */
@@ -252,18 +240,16 @@ public final class StoredHead {
     }
 
     private byte[] with(Freshness fresh, long index, Fields lines, CompressedCopies copies) {
-        byte[] encoded =
-                encode(
-                        provenance(),
-                        routeIdentity(),
-                        status,
-                        fresh,
-                        terms(),
-                        index,
-                        lines,
-                        copies,
-                        tags());
-        return withChanges(encoded, changes());
+        return encode(
+                provenance(),
+                routeIdentity(),
+                status,
+                fresh,
+                terms(),
+                index,
+                lines,
+                copies,
+                tags());
     }
 
     /**
@@ -364,15 +350,6 @@ public final class StoredHead {
     /** Returns the information that determines the response's age and freshness lifetime. */
     public Freshness freshness() {
         return freshness;
-    }
-
-    /** Returns what earlier refetches have revealed about how often the object changes. */
-    public ChangeRecord changes() {
-        if (!hasChanges(meta)) {
-            return ChangeRecord.NONE;
-        }
-        MemorySegment encoded = meta.asSlice(tagsEnd(meta), ChangeRecord.ENCODED_BYTES);
-        return ChangeRecord.decode(encoded.toArray(ValueLayout.JAVA_BYTE));
     }
 
     /** Returns the terms on which the response is shared. */
@@ -513,15 +490,9 @@ public final class StoredHead {
     }
 
     private static int copyAt(MemorySegment meta, int i) {
-        return tagsEnd(meta) + (hasChanges(meta) ? ChangeRecord.ENCODED_BYTES : 0) + i * COPY_BYTES;
-    }
-
-    private static boolean hasChanges(MemorySegment meta) {
-        return (meta.get(ValueLayout.JAVA_BYTE, 1) & CHANGES_BIT) != 0;
-    }
-
-    private static int tagsEnd(MemorySegment meta) {
-        return TAGS_AT + tagCount(meta) * Long.BYTES;
+        boolean isPadded = (meta.get(ValueLayout.JAVA_BYTE, 1) & PADDING_BIT) != 0;
+        int tagsEnd = TAGS_AT + tagCount(meta) * Long.BYTES;
+        return tagsEnd + (isPadded ? PADDING_BYTES : 0) + i * COPY_BYTES;
     }
 
     private int copyLength(int i) {

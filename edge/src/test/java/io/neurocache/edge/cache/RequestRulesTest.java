@@ -157,16 +157,4 @@ class RequestRulesTest {
                 .map(origin -> RequestRules.forRequester(base, requester, origin))
                 .toList();
     }
-
-    @ParameterizedTest
-    @EnumSource
-    void autoAppliesOnlyToAnExpiredCopyThatIsLeasedAndNotPurged(Reuse reuse) {
-        for (Verdict verdict : Verdict.values()) {
-            Action action =
-                    RequestRules.forResponse(verdict, reuse, LeaseRule.SERVE, Source.ORIGIN, false);
-            assertThat(RequestRules.isMerelyExpired(action, reuse, verdict, true))
-                    .isEqualTo(reuse == Reuse.STALE && verdict == Verdict.CURRENT);
-            assertThat(RequestRules.isMerelyExpired(action, reuse, verdict, false)).isFalse();
-        }
-    }
 }

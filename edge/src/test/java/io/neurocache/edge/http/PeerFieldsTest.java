@@ -46,9 +46,7 @@ class PeerFieldsTest {
     @Test
     void responseFieldsSurviveARoundTrip() {
         PeerResponseInfo now = PeerResponseInfo.relayedBy(1);
-        PeerResponseInfo put =
-                new PeerResponseInfo(
-                        3, 0, false, true, OptionalInt.of(-1), ChangeRecord.NONE, false);
+        PeerResponseInfo put = new PeerResponseInfo(3, 0, false, true, OptionalInt.of(-1), false);
         assertEquals("member=1, fetched", now.fieldValue());
         assertEquals("member=3, born=0, upload, crc=4294967295", put.fieldValue());
         assertEquals(now, PeerResponseInfo.of(field(now.fieldValue())));

@@ -339,8 +339,8 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
             return "If anyone may see them, set a longer lifetime such as \""
                     + (isStatedByOrigin ? "min-ttl" : "default-ttl")
                     + ": 1h\", and purge them when they change. With"
-                    + " \"stale-while-revalidate: auto\", visitors do not wait for"
-                    + " pages that rarely change.";
+                    + " \"stale-while-revalidate: 9h\", visitors do not wait while an expired"
+                    + " page is refreshed.";
         }
         String benefit =
                 "The preset for "
@@ -361,7 +361,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     }
 
     /**
-     * On a site with a preset, default-ttl would replace what the preset gives to all the pages.
+     * Under a preset, default-ttl does not extend to responses that the preset leaves out.
      */
     private static Change addLifetime(@Nullable Preset preset) {
         String how =

@@ -27,7 +27,6 @@ final class Causes {
     static final String LIFETIME = "lifetime";
 
     private static final long SHORT_MILLIS = 300_000;
-    private static final int UNCHANGED_LIFETIMES = 5;
 
     private final Function<String, UrlReport> explain;
 
@@ -71,7 +70,7 @@ final class Causes {
         if (route == null
                 || copy == null
                 || request.obstacle().kind() != Obstacle.Kind.EXPIRED
-                || !wasUnchanged(request, copy)) {
+                || request.source() != Outcome.REVALIDATED) {
             return "";
         }
         boolean isShort =
@@ -80,16 +79,5 @@ final class Causes {
                 Stream.of(RouteKey.TTL, RouteKey.MIN_TTL, RouteKey.MAX_TTL)
                         .anyMatch(key -> route.find(key) != null);
         return isShort && copy.freshness().source().isExplicit() && !isDecided ? LIFETIME : "";
-    }
-
-    /**
-     * Returns whether the origin responded with a 304, or has been sending the same body again for
-     * several lifetimes, as applications without validators do.
-     */
-    private static boolean wasUnchanged(SampledRequest request, StoredCopy copy) {
-        return request.source() == Outcome.REVALIDATED
-                || (request.source() == Outcome.MISS
-                        && copy.changes().unchangedMillis()
-                                > UNCHANGED_LIFETIMES * copy.freshness().freshnessLifetimeMillis());
     }
 }

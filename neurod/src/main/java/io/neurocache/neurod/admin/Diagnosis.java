@@ -14,7 +14,6 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.insight.CopyChanges;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.PersonalizedPage;
@@ -402,7 +401,7 @@ public record Diagnosis(
         }
         Diagnosis diagnosis = ofLifetime(report, copy, now);
         return error == null
-                ? diagnosis.followedBy(StaleAdvice.explain(copy.changes()))
+                ? diagnosis
                 : diagnosis.with(Change.of("Check that the origin is running, and read its log."));
     }
 
@@ -417,11 +416,7 @@ public record Diagnosis(
     private static String describeExpired(StoredCopy copy, long now) {
         Freshness freshness = copy.freshness();
         long seconds = freshness.ttlSeconds(now) + freshness.staleWhileRevalidateSeconds();
-        boolean isServed =
-                freshness.isPresetPage()
-                        && seconds > 0
-                        && copy.changes().decision() != CopyChanges.Decision.UNCONFIRMED;
-        return isServed
+        return freshness.hasOwnWindow() && seconds > 0
                 ? "The cached copy has expired, but for another %s, visitors get it while it is refreshed."
                         .formatted(duration(seconds * 1_000))
                 : "The cached copy has expired; the next request revalidates it with the origin.";

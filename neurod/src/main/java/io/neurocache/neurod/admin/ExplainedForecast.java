@@ -72,9 +72,7 @@ record ExplainedForecast(
             case FORBIDDEN ->
                     "Not refreshed: the route does not allow prefetching, the origin is failing, or"
                             + " the node is busy.";
-            case LEFT_TO_AUTO ->
-                    "Not refreshed: under stale-while-revalidate: auto, only objects that keep"
-                            + " changing are refreshed.";
+
             case OFF -> "Not refreshed: prefetching is off.";
         };
     }

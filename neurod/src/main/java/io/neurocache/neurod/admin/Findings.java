@@ -141,7 +141,7 @@ final class Findings {
             found.addAll(of.found);
         }
         found.sort(Comparator.comparingLong(Finding::requests).reversed());
-        found.addAll(StaleAdvice.offers(routes, traffic.changes()));
+
         return found.stream().limit(MAX_FINDINGS).toList();
     }
 

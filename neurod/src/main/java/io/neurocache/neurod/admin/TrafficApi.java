@@ -11,7 +11,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
-import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.http.NodeReplies;
 import io.neurocache.neurod.common.http.Query;
@@ -276,17 +275,7 @@ record TrafficApi(
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {
         Traffic traffic = node.traffic().read(site, window, size).under(node.edge().routes());
-        if (!hasCauses) {
-            return traffic;
-        }
-        List<RouteChanges> avoidable =
-                node.edge().changes().stream()
-                        .filter(each -> site.isEmpty() || each.site().equals(site))
-                        .filter(each -> each.counts().avoidableWaits() > 0)
-                        .sorted(Comparator.comparingLong(each -> -each.counts().avoidableWaits()))
-                        .limit(size)
-                        .toList();
-        return traffic.withReasons(causes()::of).withChanges(avoidable);
+        return hasCauses ? traffic.withReasons(causes()::of) : traffic;
     }
 
     /** Collects traffic samples from all nodes for the site in the {@code site} parameter. */

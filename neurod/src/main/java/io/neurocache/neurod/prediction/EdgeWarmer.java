@@ -198,7 +198,7 @@ final class EdgeWarmer implements WarmedCache {
         if (response.lifetimeSeconds() == 0) {
             // The first response for a page is not stored, so nothing shows yet what it is.
             return request.role() == Role.PAGE
-                    && Objects.requireNonNull(event.route).storePolicy().hasLongLivedPreset();
+                    && Objects.requireNonNull(event.route).marks() != null;
         }
         return event.isPresetPage && response.lifetimeSeconds() > PageWarmer.PLAIN_SECONDS;
     }

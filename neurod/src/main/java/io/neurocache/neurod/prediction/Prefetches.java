@@ -139,7 +139,7 @@ final class Prefetches {
         return switch (state) {
             case FRESH -> State.FRESH;
             case STALE -> State.STALE;
-            case LEFT_TO_AUTO -> State.LEFT_TO_AUTO;
+
             case ABSENT -> State.ABSENT;
             case FORBIDDEN -> State.FORBIDDEN;
         };

@@ -200,8 +200,7 @@ public final class RingObserver implements CacheObserver {
 
     private static boolean mayBePresetPage(RequestRecord response, Route route) {
         return response.status() < 400
-                && (response.isPresetPage()
-                        || (response.isHtml() && route.storePolicy().hasLongLivedPreset()));
+                && (response.isPresetPage() || (response.isHtml() && route.marks() != null));
     }
 
     private void servedToPeer(RequestRecord response, Route route) {

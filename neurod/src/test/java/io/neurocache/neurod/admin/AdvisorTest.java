@@ -32,10 +32,10 @@ class AdvisorTest {
             throws Exception {
         assertThat(remedy(Kind.EXPIRED, "", preset))
                 .contains("ten hours", "remove that setting")
-                .doesNotContain("-ttl", "auto");
+                .doesNotContain("-ttl", "9h");
         assertThat(remedy(Kind.EXPIRED, "Cache-Control: max-age=60", preset))
                 .contains("ten hours", "stop sending this header")
-                .doesNotContain("-ttl", "auto");
+                .doesNotContain("-ttl", "9h");
         assertThat(remedy(Kind.NO_LIFETIME, "", preset))
                 .contains("affected pages only")
                 .doesNotContain("-ttl");
@@ -47,6 +47,6 @@ class AdvisorTest {
             mode = EnumSource.Mode.EXCLUDE)
     void otherPagesGetALongerLifetime(Preset preset) throws Exception {
         assertThat(remedy(Kind.EXPIRED, "", preset))
-                .contains("default-ttl: 1h", "stale-while-revalidate: auto");
+                .contains("default-ttl: 1h", "stale-while-revalidate: 9h");
     }
 }

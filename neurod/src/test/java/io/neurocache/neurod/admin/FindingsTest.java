@@ -136,7 +136,7 @@ class FindingsTest {
 
         Traffic traffic =
                 sampler.read("", TrafficSampler.Window.MINUTES, 4_096).withReasons(causes::of);
-        return Findings.in(traffic.withChanges(rig.edge().changes()), routes, causes);
+        return Findings.in(traffic, routes, causes);
     }
 
     private AdminReply.Pages pages() {
@@ -359,7 +359,8 @@ class FindingsTest {
 
     @Test
     @Tag("long")
-    void namesPagesThatComeAgainWithTheSameBody() throws Exception {
+    void aPageThatReceivesWritesGetsNoLongerLifetime() throws Exception {
+        fields = _ -> "Cache-Control: max-age=60\r\nETag: \"same\"";
         start();
         for (int i = 0; i < 20; i++) {
             repeat(2, VISITOR, "/plain/#");
@@ -372,23 +373,6 @@ class FindingsTest {
                 .flatMap(Finding::fixes)
                 .as("a form's token must not live longer")
                 .allMatch(fix -> fix.paths().equals(List.of("/plain/1")));
-    }
-
-    @Test
-    void offersToServeUnchangedContentWhileRevalidating() throws Exception {
-        fields = _ -> "Content-Type: text/html";
-        start("default-ttl: 6m");
-        for (int i = 0; i < 5; i++) {
-            repeat(25, VISITOR, "/page/#");
-            rig.pass(Duration.ofSeconds(361));
-        }
-        assertThat(only().text())
-                .matches("Of the requests for expired pages, \\d+ could .* and 0 of those .*");
-        assertThat(commands(only())).containsExactly("stale-while-revalidate=auto");
-
-        apply(only().fixes().getFirst());
-        assertThat(get(VISITOR, "/page/1")).contains("detail=auto-stale");
-        assertThat(findings()).isEmpty();
     }
 
     @Test

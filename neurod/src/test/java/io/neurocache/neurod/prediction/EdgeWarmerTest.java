@@ -20,7 +20,6 @@ import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.model.config.StaleWindow;
 import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Call;
@@ -79,7 +78,7 @@ class EdgeWarmerTest implements PredictionListener {
     private volatile String fields = "Cache-Control: max-age=10";
     private volatile String body = "v1";
     private volatile boolean isOriginDown;
-    private volatile boolean isChanging;
+
     private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
     private volatile CountDownLatch heldBody = new CountDownLatch(0);
@@ -130,7 +129,7 @@ class EdgeWarmerTest implements PredictionListener {
     /** The validator never changes, as at an origin that relies on purges. */
     private void respond(Conversation.Request request, Conversation with)
             throws IOException, InterruptedException {
-        String content = isChanging ? "v" + origin.requests().size() % 10 : body;
+        String content = body;
         with.await(held);
         String head = special.apply(request);
         if (isOriginDown) {
@@ -149,7 +148,7 @@ class EdgeWarmerTest implements PredictionListener {
                             "0",
                             "",
                             ""));
-        } else if (request.field("If-None-Match") == null || isChanging) {
+        } else if (request.field("If-None-Match") == null) {
             with.send(
                     FakeOrigin.lines(
                             "HTTP/1.1 200 OK",
@@ -345,37 +344,6 @@ class EdgeWarmerTest implements PredictionListener {
         pass(8);
         assertEquals(1, prefetches().size());
         assertTrue(isHit(get("/")));
-    }
-
-    @Test
-    void underAutoAnUnchangingObjectIsNotRefreshed() throws IOException {
-        rig.edge().activate(routes(rule().with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.AUTO)));
-        makePopular("/");
-        pass(11);
-        assertFalse(isHit(get("/")));
-        visitForAMinute();
-        assertThat(prefetches()).isEmpty();
-        assertEquals(Decision.LEFT_TO_AUTO, warmer.forecast(SITE + "/").orElseThrow().decision());
-        long revalidations = rig.originStats(origin.address()).requests(Purpose.AUTO_REVALIDATION);
-        assertThat(waitsAvoided(Mechanism.AUTO)).isPositive().isEqualTo(revalidations);
-        assertEquals(0, waitsAvoided(Mechanism.STALE));
-    }
-
-    @Test
-    void underAutoAnObjectIsRefreshedWhileItKeepsChanging() throws IOException {
-        rig.edge().activate(routes(rule().with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.AUTO)));
-        isChanging = true;
-        makePopular("/");
-        for (int i = 0; i < 2; i++) {
-            pass(11);
-            assertFalse(isHit(get("/")));
-        }
-        visitForAMinute();
-        int whileChanging = prefetches().size();
-        assertCounted(Mechanism.REFRESH, whileChanging);
-        isChanging = false;
-        visitForAMinute();
-        assertThat(prefetches()).hasSize(whileChanging + 1);
     }
 
     private long waitsAvoided(Mechanism mechanism) {

@@ -12,7 +12,6 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.model.config.StaleWindow;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -169,7 +168,7 @@ class PrefetchBudgetTest {
                     Rules.of(Glob.of("**"), List.of(origin.address()))
                             .with(RouteKey.PREFETCH, true);
             if (plan.oddity.fields.contains("Cache-Control")) {
-                rule = rule.with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF);
+                rule = rule.with(RouteKey.STALE_WHILE_REVALIDATE, Duration.ZERO);
             }
             rig =
                     VirtualEdge.startObserved(

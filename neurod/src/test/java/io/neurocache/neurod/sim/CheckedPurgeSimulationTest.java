@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * Applies the faults and rules of {@link NodeSimulationTest} to nodes that check their hits against
- * the origin and use {@code stale-while-revalidate: auto}.
+ * the origin.
  */
 class CheckedPurgeSimulationTest {
     @SeededTest
@@ -23,7 +23,7 @@ class CheckedPurgeSimulationTest {
                                 seed, counts, seeds.isReplay() ? System.out::println : null));
         System.out.println(counts);
         if (seeds.runsAllFixedSeeds()) {
-            assertThat(counts).containsKeys("hits forwarded for a check", "auto-stale hits");
+            assertThat(counts).containsKey("hits forwarded for a check");
         }
     }
 }

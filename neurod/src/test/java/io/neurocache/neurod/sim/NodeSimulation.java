@@ -556,10 +556,8 @@ final class NodeSimulation implements Edges {
         String text =
 """
 origins:
-  - { pattern: "a/**", origin: "http://localhost:1", stale-when-partitioned: %dms,
-                      stale-while-revalidate: auto, max-outdated: 100%% }
-  - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s,
-                      stale-while-revalidate: auto, allow: 192.0.2.1 }
+  - { pattern: "a/**", origin: "http://localhost:1", stale-when-partitioned: %dms }
+  - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s, allow: 192.0.2.1 }
 """
                         .formatted(plan.staleMillis());
         if (hasCompression) {

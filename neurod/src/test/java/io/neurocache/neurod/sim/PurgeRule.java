@@ -16,8 +16,7 @@ import java.util.Map;
  *   <li>A read that starts after a hard purge was confirmed gets nothing that the origin sent
  *       before the purge began. After a 202, the same holds on every node that the response did not
  *       list as pending.
- *   <li>After a soft purge, a read gets such content only as stale, or after a validation. It never
- *       gets such content through {@code stale-while-revalidate: auto}.
+ *   <li>After a soft purge, a read gets such content only as stale, or after a validation.
  *   <li>A node that has applied a hard purge does not serve the purged content in place of an
  *       error.
  *   <li>All bytes of a film belong to the version in its entity tag. If that tag never changes, the
@@ -121,8 +120,7 @@ final class PurgeRule {
                 Traffic.number(String.valueOf(read.head().fields().first(Origin.VERSION)));
         String status = String.valueOf(read.head().fields().first("Cache-Status"));
         boolean replacesError = status.contains("stale-if-error") || status.contains("unreachable");
-        boolean isStale =
-                replacesError || (status.contains("ttl=-") && !status.contains("auto-stale"));
+        boolean isStale = replacesError || status.contains("ttl=-");
         int page = read.key().number();
         for (Ban ban : page < bans.size() ? bans.get(page) : List.<Ban>of()) {
             Purge purge = ban.order().purge;

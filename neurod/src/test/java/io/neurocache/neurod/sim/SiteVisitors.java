@@ -44,7 +44,7 @@ final class SiteVisitors {
 
     /** The settings of the site. */
     enum Settings {
-        DEFAULT("stale-while-revalidate: auto", "sid"),
+        DEFAULT("stale-while-revalidate: 3s", "sid"),
         TTL("ttl: 3s", "sid"),
         WORDPRESS("preset: wordpress", "wordpress_logged_in_1"),
         DJANGO("preset: django", "sessionid"),

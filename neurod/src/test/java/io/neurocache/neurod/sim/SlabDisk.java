@@ -63,7 +63,7 @@ final class SlabDisk {
             Slab.open(SlabConfig.of(file(), SlabConfig.MIN_SIZE_BYTES), Reclaimer.NEVER).close();
         }
         write(empty(this));
-        Files.deleteIfExists(Path.of(file() + ".changes"));
+
         Files.deleteIfExists(Path.of(file() + ".marks"));
     }
 

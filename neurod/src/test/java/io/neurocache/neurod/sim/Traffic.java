@@ -243,9 +243,7 @@ final class Traffic {
                                     status != null && status.contains("hit")
                                             ? "hits"
                                             : "other reads");
-                            if (status != null && status.contains("auto-stale")) {
-                                simulation.count("auto-stale hits");
-                            }
+
                             if (status != null && status.contains("detail=checked")) {
                                 simulation.count("hits forwarded for a check");
                             }

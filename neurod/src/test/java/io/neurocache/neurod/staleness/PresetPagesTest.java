@@ -153,7 +153,7 @@ class PresetPagesTest {
                     preset: ghost                                  | Cache-Control: public, max-age=0 |     601 | new new
                     preset: wordpress                              | Cache-Control: max-age=60        |       2 | new new
                     preset: wordpress                              | Cache-Control: must-revalidate   |      61 | new new
-                    preset: wordpress, default-ttl: 1m             | Server: app                      |       2 | new new
+                    preset: wordpress, default-ttl: 1m             | Server: app                      |       2 | old new
                     preset: wordpress, ttl: 1m                     | Server: app                      |       2 | new new
                     preset: wordpress, max-ttl: 1m                 | Server: app                      |       2 | new new
                     preset: wordpress, stale-while-revalidate: off | Server: app                      |      61 | new new

@@ -33,11 +33,7 @@ public record Forecast(
         ONE_CLIENT,
         /** The object has been refreshed too many times in a row without being requested. */
         UNUSED,
-        /**
-         * The object is not refreshed, because {@code stale-while-revalidate: auto} applies to it
-         * and it does not keep changing.
-         */
-        LEFT_TO_AUTO,
+
         /**
          * The response cannot be refreshed, its lifetime is too short, or its last refresh failed.
          */

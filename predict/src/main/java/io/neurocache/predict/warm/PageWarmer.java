@@ -257,7 +257,7 @@ public final class PageWarmer {
                     case STALE -> true;
                     // A page that the cache has evicted or rejected is not offered again and again.
                     case ABSENT -> isOld || pages.wasPurgedSince(page.fetchedAt);
-                    case FORBIDDEN, LEFT_TO_AUTO -> false;
+                    case FORBIDDEN -> false;
                 };
     }
 

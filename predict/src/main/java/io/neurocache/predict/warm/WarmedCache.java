@@ -11,11 +11,7 @@ public interface WarmedCache {
         FRESH,
         /** The object is stored but must be revalidated. */
         STALE,
-        /**
-         * The object is not refreshed, because {@code stale-while-revalidate: auto} applies to it
-         * and it does not keep changing.
-         */
-        LEFT_TO_AUTO,
+
         /**
          * The object is unavailable because it was evicted, purged or stored under a different
          * configuration.

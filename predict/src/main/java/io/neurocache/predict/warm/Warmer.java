@@ -646,9 +646,8 @@ public final class Warmer {
         State state = cache.state(object.key, object.variant);
         // Do not refresh an object that has been evicted, because it would only displace a more
         // valuable object.
-        if (state == State.FORBIDDEN
-                || state == State.LEFT_TO_AUTO
-                || (state == State.ABSENT && reason == Reason.EXPIRY)) {
+        if (state == State.FORBIDDEN || (state == State.ABSENT && reason == Reason.EXPIRY)) {
+
             return;
         }
         if (state == State.ABSENT) {
@@ -787,7 +786,7 @@ public final class Warmer {
         Decision decision =
                 switch (cache.state(key, object.variant)) {
                     case FORBIDDEN -> Decision.FORBIDDEN;
-                    case LEFT_TO_AUTO -> Decision.LEFT_TO_AUTO;
+
                     case FRESH, STALE, ABSENT -> decide(object, Reason.EXPIRY, chance);
                 };
         List<String> files = object.files == null ? List.of() : object.files.likely(MIN_CHANCE);

@@ -1,10 +1,9 @@
 package io.neurocache.edge.cache.audit;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.ContentKind;
 import io.neurocache.base.LruTable;
 import io.neurocache.base.Sha256;
-import io.neurocache.base.staleness.ContentKind;
-import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.forwarding.PassThrough;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.HeapCopy;
@@ -58,7 +57,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe. Responses are compared on a background worker.
  */
-public final class Auditor implements ChangeTracker.Observer {
+public final class Auditor {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     /**
@@ -195,14 +194,6 @@ public final class Auditor implements ChangeTracker.Observer {
             context.counters().checkRequests.increment();
         }
         return isPaid;
-    }
-
-    /** Counts stale responses as checked, because the refetch after them was such a comparison. */
-    @Override
-    public void staleResponsesChecked(
-            Route route, String key, boolean wereOutdated, long responses) {
-        AuditLog.Result result = wereOutdated ? AuditLog.Result.OUTDATED : AuditLog.Result.SAME;
-        context.counters().audit.checked(route.site(), key, result, responses);
     }
 
     /** Counts a page view of a trial, which earns part of a request. */

@@ -2,11 +2,10 @@ package io.neurocache.edge.cache.audit;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.base.ContentKind;
 import io.neurocache.edge.cache.Action;
 import io.neurocache.edge.cache.Interceptor;
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
@@ -70,7 +69,7 @@ public final class Observer implements Interceptor {
     private final StoredResponses stored;
     private final ActiveFills fills;
     private final KeyHints hints;
-    private final ChangeTracker changes;
+
     private final FetchPlanner planner;
     private final Invalidator invalidator;
     private final Forwarder forwarder;
@@ -97,7 +96,6 @@ public final class Observer implements Interceptor {
             StoredResponses stored,
             ActiveFills fills,
             KeyHints hints,
-            ChangeTracker changes,
             Invalidator invalidator,
             Forwarder forwarder,
             Auditor auditor) {
@@ -105,7 +103,7 @@ public final class Observer implements Interceptor {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
-        this.changes = changes;
+
         this.planner = new FetchPlanner(context.clock(), hints, fills);
         this.invalidator = invalidator;
         this.forwarder = forwarder;
@@ -156,18 +154,14 @@ public final class Observer implements Interceptor {
     static Plan planOf(Action action) {
         return switch (action) {
             case SERVE, SERVE_STALE -> Plan.HIT;
-            case SERVE_AND_REVALIDATE, SERVE_AUTO_STALE -> Plan.HIT_AND_FETCH;
+            case SERVE_AND_REVALIDATE -> Plan.HIT_AND_FETCH;
             case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY -> Plan.FETCH;
         };
     }
 
-    /** Forwards the request of a trial, which spends the same budget as a served one would. */
+    /** Forwards the request of a trial. */
     private void observe(Exchange exchange, CacheRequest request, Action action, ObjectRef copy) {
-        Route route = Objects.requireNonNull(request.route());
-        boolean isOverBudget =
-                action == Action.SERVE_AUTO_STALE
-                        && !changes.tryCount(route, copy, exchange.visitor());
-        Plan plan = isOverBudget ? Plan.FETCH : planOf(action);
+        Plan plan = planOf(action);
         if (plan == Plan.FETCH) {
             copy.close();
             forward(exchange, request, plan, OptionalInt.empty());

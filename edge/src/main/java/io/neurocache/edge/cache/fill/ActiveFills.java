@@ -88,7 +88,7 @@ public final class ActiveFills {
             StoredObjects objects,
             UpstreamSelector upstreams,
             Compressor compressor,
-            ChangeTracker changes,
+            FailedRefreshes failedRefreshes,
             KeyHints hints,
             OriginAllowance allowance) {
         this.cluster = context.cluster();
@@ -103,8 +103,17 @@ public final class ActiveFills {
 
         this.services =
                 new FillServices(
-                        context, upstreams, store, fillStore, slicing, changes, hints, budget,
-                        allowance, observers, waiting);
+                        context,
+                        upstreams,
+                        store,
+                        fillStore,
+                        slicing,
+                        failedRefreshes,
+                        hints,
+                        budget,
+                        allowance,
+                        observers,
+                        waiting);
     }
 
     /**

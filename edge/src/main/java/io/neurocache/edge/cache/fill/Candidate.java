@@ -3,7 +3,6 @@ package io.neurocache.edge.cache.fill;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Form;
 import io.neurocache.edge.cache.fill.ResponseRules.Received;
-import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.SharingTerms;
@@ -70,7 +69,6 @@ final class Candidate implements ResponseRules.Space {
             FillServices services,
             FillRequest request,
             PurgeGuard purgeGuard,
-            @Nullable Validation validation,
             Received received,
             ResponsePlan.Store store,
             SharingTerms terms,
@@ -100,8 +98,7 @@ final class Candidate implements ResponseRules.Space {
                         storable.freshness(),
                         terms,
                         purgeGuard,
-                        choice.copies(),
-                        isUpload ? ChangeRecord.NONE : changesOf(sent, received, validation));
+                        choice.copies());
         head = StoredHead.of(meta);
         placement = services.fillStore().place(request, choice.selecting());
 
@@ -116,19 +113,6 @@ final class Candidate implements ResponseRules.Space {
         boolean isRequestedAgain = demand.hasOthers() || (isKnown && demand.initiator() != null);
         admission =
                 new Admission(services.store(), request, placement.key(), meta, isRequestedAgain);
-    }
-
-    /**
-     * Returns the change record to store with the response. A peer's record is preferred, because
-     * the node that contacts the origin has seen more of the object's refetches.
-     */
-    private ChangeRecord changesOf(
-            ResponseHead sent, Received received, @Nullable Validation validation) {
-        ChangeRecord own =
-                validation == null
-                        ? ChangeRecord.NONE
-                        : validation.refetch().replacing(sent, bodyLength, storable.freshness());
-        return received.peer() == null ? own : received.peer().changes().orElse(own);
     }
 
     @Override

@@ -801,7 +801,7 @@ final class Fill implements OriginListener {
                     && writer.isDone()) {
                 response.committed(sourceOf(flushing.call()).peer(), number);
                 if (validation != null) {
-                    validation.refetch().received(writer.slabWriter().checksum());
+                    validation.replacementReceived();
                 }
             }
             response.body().wakeReaders();
@@ -1193,15 +1193,7 @@ final class Fill implements OriginListener {
                             received.isCopy() && !path.hasReached(Hop.SHIELD),
                             () -> abandonUnstored(received.bodyLength()));
             candidate =
-                    new Candidate(
-                            services,
-                            request,
-                            purgeGuard,
-                            validation,
-                            received,
-                            store,
-                            sharing,
-                            demand);
+                    new Candidate(services, request, purgeGuard, received, store, sharing, demand);
             return candidate;
         }
 

@@ -18,7 +18,7 @@ record FillServices(
         ResponseStore store,
         FillStore fillStore,
         Slicing slicing,
-        ChangeTracker changes,
+        FailedRefreshes failedRefreshes,
         KeyHints hints,
         FillBudget budget,
         OriginAllowance allowance,

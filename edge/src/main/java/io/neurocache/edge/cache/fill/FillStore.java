@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.fill;
 
-import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
@@ -144,8 +143,7 @@ final class FillStore {
             Freshness freshness,
             SharingTerms terms,
             PurgeGuard purgeGuard,
-            CompressedCopies copies,
-            ChangeRecord changes) {
+            CompressedCopies copies) {
         Fields fields =
                 head.fields().toBuilder()
                         .remove("Content-Length")
@@ -153,17 +151,15 @@ final class FillStore {
                         .remove(TagHashes.FIELD)
                         .set("Accept-Ranges", "bytes")
                         .build();
-        byte[] meta =
-                StoredHead.encode(
-                        provenance,
-                        purgeGuard.routeIdentity(),
-                        head.status(),
-                        freshness,
-                        terms,
-                        purgeGuard.index(),
-                        fields,
-                        copies,
-                        purgeGuard.tags());
-        return StoredHead.withChanges(meta, changes);
+        return StoredHead.encode(
+                provenance,
+                purgeGuard.routeIdentity(),
+                head.status(),
+                freshness,
+                terms,
+                purgeGuard.index(),
+                fields,
+                copies,
+                purgeGuard.tags());
     }
 }

@@ -91,7 +91,6 @@ public record FillTerms(
             case VISITOR,
                     REPLACEMENT,
                     REVALIDATION,
-                    AUTO_REVALIDATION,
                     SLICE,
                     CHECK,
                     BUILD_CHECK,

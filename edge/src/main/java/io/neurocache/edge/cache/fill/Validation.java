@@ -3,7 +3,6 @@ package io.neurocache.edge.cache.fill;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
 import io.neurocache.edge.cache.upstream.StaleCopy;
-import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -52,8 +51,11 @@ final class Validation implements StaleCopy, AutoCloseable {
     private final long number;
     private final ObjectRef stale;
     private final StaleResponse.Fallback fallback;
-    private final Refetch refetch;
+    private final FailedRefreshes failedRefreshes;
+    private final long startMillis;
     private final boolean isOutdated;
+
+    private boolean hasReplacement;
 
     /** The encoded metadata after a 304 has been applied to it. */
     private byte[] meta = {};
@@ -88,14 +90,15 @@ final class Validation implements StaleCopy, AutoCloseable {
         this.number = number;
         this.stale = stale.object().share();
         this.fallback = stale.fallback();
-        this.refetch = new Refetch(services.changes(), request, this.stale, clock.millis());
+        this.failedRefreshes = services.failedRefreshes();
+        this.startMillis = clock.millis();
         this.isOutdated = freshness().isOutdatedByWrite();
         purgeGuard.setTags(stale.head().tags());
     }
 
-    /** Returns the comparison that determines whether the response has changed. */
-    Refetch refetch() {
-        return refetch;
+    /** Records that the whole of a response that can replace the stored one has arrived. */
+    void replacementReceived() {
+        hasReplacement = true;
     }
 
     @Override
@@ -202,7 +205,7 @@ final class Validation implements StaleCopy, AutoCloseable {
                         notModified,
                         received.times(),
                         request.storePolicy());
-        ChangeRecord changes = refetch.confirmed(updated.freshness());
+
         meta =
                 FillStore.encode(
                         StoredHead.Provenance.ORIGIN,
@@ -211,8 +214,7 @@ final class Validation implements StaleCopy, AutoCloseable {
                         Objects.requireNonNullElse(
                                 updated.decision().terms(), SharingTerms.STRICTEST),
                         purgeGuard,
-                        stale.head().copies(),
-                        peer == null ? changes : peer.changes().orElse(changes));
+                        stale.head().copies());
         if (updated.decision().notStored() == null
                 && (received.isCopy() || !request.dependsOnUnkeyed(updated.head().fields()))) {
             select(vary(updated.head()));
@@ -239,8 +241,12 @@ final class Validation implements StaleCopy, AutoCloseable {
      *     null
      */
     @Nullable Outlook judged(ResponseHead response, SharingRules.Decision decision) {
-        if (request.own() != null && Label.in(response.fields()).lacksConfirmation()) {
-            refetch.contradicted();
+        // Only a visitor's request can confirm this change, so the copy must not keep visitors from
+        // the origin. The window of a preset's page is left to the rule in close().
+        if (request.own() != null
+                && Label.in(response.fields()).lacksConfirmation()
+                && !stale.head().freshness().isPresetPage()) {
+            failedRefreshes.endWindowOf(stale);
         }
         if (decision.notStored() == null
                 || !request.terms().heeds(decision)
@@ -249,7 +255,7 @@ final class Validation implements StaleCopy, AutoCloseable {
         }
         if (decision.removesCopy()) {
             stale.discard();
-            refetch.withdrawn();
+
             return null;
         }
         return request.sender().isAnonymous() ? inDoubt() : null;
@@ -326,10 +332,23 @@ final class Validation implements StaleCopy, AutoCloseable {
         return SelectedResponse.published(stale.shareWith(StoredHead.of(meta)), fields);
     }
 
+    /**
+     * Ends the node's own window if an expired copy has been neither renewed nor replaced. Any
+     * other window stays, because it is also meant to cover errors. Call this method after any new
+     * response has been published.
+     */
     @Override
     public void close() {
         try (stale) {
-            refetch.end();
+            // The purge sweeper also replaces copies, so the store alone cannot show a success.
+            boolean isSettled = isRenewed() || (hasReplacement && !stale.isCurrent());
+            // The response to a request with credentials says nothing about the shared copy.
+            if (!isSettled
+                    && stale.head().freshness().hasOwnWindow()
+                    && request.sender() != Sender.SIGNED_IN
+                    && !freshness().isFresh(startMillis)) {
+                failedRefreshes.endWindowOf(stale);
+            }
         }
     }
 }

@@ -3,7 +3,7 @@ package io.neurocache.edge.cache.prefetch;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FailedRefreshes;
 import io.neurocache.edge.cache.fill.FillOutcome;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
@@ -102,7 +102,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     private final Variants variants;
     private final ActiveFills fills;
     private final KeyHints hints;
-    private final ChangeTracker changes;
+    private final FailedRefreshes failedRefreshes;
     private final Invalidator invalidator;
     private final UpstreamSelector upstreams;
     private final Supplier<Routes> routes;
@@ -125,7 +125,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
             Variants variants,
             ActiveFills fills,
             KeyHints hints,
-            ChangeTracker changes,
+            FailedRefreshes failedRefreshes,
             Invalidator invalidator,
             UpstreamSelector upstreams,
             Supplier<Routes> routes,
@@ -137,7 +137,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
         this.variants = variants;
         this.fills = fills;
         this.hints = hints;
-        this.changes = changes;
+        this.failedRefreshes = failedRefreshes;
         this.invalidator = invalidator;
         this.upstreams = upstreams;
         this.routes = routes;
@@ -178,10 +178,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
             if (object == null) {
                 return State.ABSENT;
             }
-            Route route = Objects.requireNonNull(request.route());
-            return changes.isLeftToAuto(route, key, object)
-                    ? State.LEFT_TO_AUTO
-                    : state(key, object);
+            return state(key, object);
         }
     }
 
@@ -217,7 +214,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
 
     /** Returns the freshness by which a lookup would judge a copy. */
     private Freshness freshness(String key, ObjectRef object) {
-        return changes.afterFailedRefresh(
+        return failedRefreshes.afterFailedRefresh(
                 object, object.head().freshnessUnder(cluster.activePurges(), key));
     }
 
@@ -336,8 +333,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
             if (object == null) {
                 return stored.whyAbsent(key) != MissReason.EVICTED;
             }
-            return state(key, object) == State.STALE
-                    && !changes.wouldServe(Objects.requireNonNull(request.route()), key, object);
+            return state(key, object) == State.STALE;
         }
     }
 

@@ -116,8 +116,8 @@ public final class FetchPlanner {
      * Returns the request with which to revalidate a copy in the background, after the given
      * request has been served from it. This is the node's own request unless that cannot succeed.
      */
-    public CacheRequest revalidation(CacheRequest request, Purpose purpose, StoredHead copy) {
-        CacheRequest own = request.asOwn(purpose, copy);
+    public CacheRequest revalidation(CacheRequest request, StoredHead copy) {
+        CacheRequest own = request.asOwn(Purpose.REVALIDATION, copy);
         // With "sharing: as-stated", a copy may vary by credentials, which the node never sends in
         // its own name.
         boolean needsVisitor =

@@ -186,7 +186,6 @@ public final class Responder {
                             && fetch.sharing() != CacheStatus.Sharing.COLLAPSED,
                     head.isUpload(),
                     selected.body().checksum(),
-                    head.changes(),
                     status instanceof CacheStatus.Forwarded validation
                             && validation.sharing() == CacheStatus.Sharing.PERSONAL);
         }

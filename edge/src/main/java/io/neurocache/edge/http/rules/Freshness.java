@@ -1,5 +1,6 @@
 package io.neurocache.edge.http.rules;
 
+import io.neurocache.base.ContentKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ResponseHead;
@@ -34,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param isSoftPurged whether the response has been soft-purged or invalidated
  * @param isInvalidated whether a write has outdated the response, so that it is only good for an
  *     outage
- * @param isPresetPage whether the response has the default lifetime of a site whose preset keeps
- *     pages for hours, and may be served while it is refreshed. The origin has not agreed to that,
- *     so it ends with a soft purge or a failed refresh.
+ * @param hasOwnWindow whether the node has chosen the stale window on its own, as it does for a
+ *     preset's pages and for files with an estimated lifetime. The origin has not agreed to such a
+ *     window, so it ends with a soft purge or a failed refresh.
  * @param source how the lifetime was determined
  */
 public record Freshness(
@@ -50,7 +51,7 @@ public record Freshness(
         boolean staleForbidden,
         boolean isSoftPurged,
         boolean isInvalidated,
-        boolean isPresetPage,
+        boolean hasOwnWindow,
         Source source) {
 
     /** The number of bytes that {@link #writeTo} writes. */
@@ -67,17 +68,20 @@ public record Freshness(
     /** A deployment changes pages at any time, and often removes the files that they refer to. */
     private static final long MAX_HEURISTIC_HTML_MILLIS = 120_000;
 
+    /** The stale window of a file with an estimated lifetime, in lifetimes. */
+    private static final int ESTIMATE_WINDOW = 7;
+
     private static final int ALWAYS_VALIDATE_BIT = 1;
     private static final int STALE_FORBIDDEN_BIT = 2;
     private static final int SOFT_PURGED_BIT = 4;
     private static final int INVALIDATED_BIT = 8;
-    private static final int PRESET_PAGE_BIT = 16;
+    private static final int OWN_WINDOW_BIT = 16;
     private static final int KNOWN_BITS =
             ALWAYS_VALIDATE_BIT
                     | STALE_FORBIDDEN_BIT
                     | SOFT_PURGED_BIT
                     | INVALIDATED_BIT
-                    | PRESET_PAGE_BIT;
+                    | OWN_WINDOW_BIT;
 
     /** Describes how the freshness lifetime of a response was determined. */
     public enum Source {
@@ -192,7 +196,7 @@ public record Freshness(
                         true,
                         /* isSoftPurged= */ false,
                         /* isInvalidated= */ false,
-                        /* isPresetPage= */ false,
+                        /* hasOwnWindow= */ false,
                         stated.source)
                 : stated;
     }
@@ -228,8 +232,14 @@ public record Freshness(
         // A response whose lifetime the route has shortened must remain usable during an outage.
         boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT && shortenedSeconds == 0;
         Source source = sourceOf(lifetime, directives, ignored);
+        Lifetime effective = new Lifetime(lifetime.millis(), source);
         long whileRevalidate =
-                explicitlyForbidden ? 0 : staleSeconds(fields, directives, source, policy);
+                explicitlyForbidden ? 0 : staleSeconds(response, directives, effective, policy);
+        boolean hasOwnWindow =
+                whileRevalidate > 0
+                        && directives.staleWhileRevalidate() == CacheControl.ABSENT
+                        && (isPresetPage(source, policy)
+                                || isEstimatedFile(response, source, policy));
         return new Freshness(
                 responseTimes.responseTimeMillis(),
                 correctedInitialAge(fields, responseTimes),
@@ -241,7 +251,7 @@ public record Freshness(
                 explicitlyForbidden || shared,
                 /* isSoftPurged= */ false,
                 /* isInvalidated= */ false,
-                policy.hasLongLivedPreset() && source == Source.DEFAULT && whileRevalidate > 0,
+                hasOwnWindow,
                 source);
     }
 
@@ -252,22 +262,59 @@ public record Freshness(
                 : lifetime.source();
     }
 
-    /** Returns the origin's {@code stale-while-revalidate}, or else the route's if it applies. */
+    /** Returns the origin's {@code stale-while-revalidate}, or else the window under the route. */
     private static long staleSeconds(
-            Fields response,
+            ResponseHead response,
             CacheControl.Response directives,
-            Source lifetime,
+            Lifetime lifetime,
             StorePolicy policy) {
         if (directives.staleWhileRevalidate() != CacheControl.ABSENT) {
             return directives.staleWhileRevalidate();
         }
-        boolean isGuessed =
-                (lifetime == Source.DEFAULT
-                                && policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES)
-                        || (lifetime == Source.EXPLICIT && isDefaultOfNextJs(response, directives));
-        return isGuessed || !policy.isStaleOnlyIfGuessed()
-                ? policy.staleWhileRevalidateSeconds()
-                : 0;
+        Fields fields = response.fields();
+        long seconds = 0;
+        if (isEstimatedFile(response, lifetime.source(), policy)) {
+            seconds = ESTIMATE_WINDOW * lifetime.millis() / 1000;
+        } else if (getsWindowOfRoute(fields, directives, lifetime.source(), policy)) {
+            seconds = policy.window().seconds();
+        }
+        return ContentKind.ofMediaType(fields.first("Content-Type")) == ContentKind.FILE
+                ? seconds
+                : Math.clamp(
+                        policy.window().maxPageAgeSeconds() - lifetime.millis() / 1000, 0, seconds);
+    }
+
+    /** HTML is excluded so that a deployment appears on time. */
+    private static boolean isEstimatedFile(
+            ResponseHead response, Source source, StorePolicy policy) {
+        return source == Source.HEURISTIC
+                && policy.window().coversEstimates()
+                && response.status() == StatusCodes.OK
+                && !MediaTypes.isHtml(response.fields());
+    }
+
+    private static boolean getsWindowOfRoute(
+            Fields response, CacheControl.Response directives, Source source, StorePolicy policy) {
+        boolean isFromOperator = !policy.window().isFromPreset();
+        return policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES
+                ? source == Source.DEFAULT || (isFromOperator && MediaTypes.isHtml(response))
+                : isFromOperator
+                        || (source == Source.EXPLICIT && isDefaultOfNextJs(response, directives));
+    }
+
+    private static boolean isPresetPage(Source source, StorePolicy policy) {
+        return source == Source.DEFAULT
+                && policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES;
+    }
+
+    /** Returns whether the response is a page that has the lifetime and the window of a preset. */
+    public boolean isPresetPage() {
+        return hasOwnWindow && source == Source.DEFAULT;
+    }
+
+    /** Returns whether the response has a window only because its lifetime is an estimate. */
+    public boolean hasEstimatedWindow() {
+        return hasOwnWindow && source == Source.HEURISTIC;
     }
 
     /**
@@ -458,25 +505,13 @@ public record Freshness(
      */
     public boolean wasServableAt(long millis) {
         long ageMillis = Math.max(0, correctedInitialAgeMillis + (millis - responseTimeMillis));
-        long staleMillis = isPresetPage ? staleWhileRevalidateSeconds * 1000 : 0;
+        long staleMillis = isPresetPage() ? staleWhileRevalidateSeconds * 1000 : 0;
         return !alwaysValidate && freshnessLifetimeMillis + staleMillis > ageMillis;
     }
 
     /** Returns whether the origin wants the response to be validated before every use. */
     public boolean isNeverFresh() {
         return !Storability.isEverFresh(this) && !isSoftPurged;
-    }
-
-    /**
-     * Returns whether the node may decide for itself how long to serve this response stale. This is
-     * not allowed if the response has no lifetime, forbids stale use, already has a {@code
-     * stale-while-revalidate} window or has been soft-purged.
-     */
-    public boolean permitsAutoStale() {
-        return freshnessLifetimeMillis > 0
-                && staleWhileRevalidateSeconds == 0
-                && !staleForbidden
-                && !isSoftPurged;
     }
 
     /**
@@ -489,12 +524,12 @@ public record Freshness(
 
     /**
      * Returns a copy that expires no later than the given time. This is how soft purges are
-     * applied. A preset's page is then no longer served while it is refreshed.
+     * applied. A window that the node has chosen on its own then ends.
      */
     public Freshness staleFrom(long millis) {
         return with(
                 Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)),
-                isPresetPage ? 0 : staleWhileRevalidateSeconds,
+                hasOwnWindow ? 0 : staleWhileRevalidateSeconds,
                 /* isPurged= */ true);
     }
 
@@ -504,7 +539,7 @@ public record Freshness(
      */
     public Freshness outdatedAt(long millis) {
         Freshness expired = invalidatedAt(millis);
-        if (!isPresetPage) {
+        if (!isPresetPage()) {
             return expired;
         }
         long lostSeconds = (freshnessLifetimeMillis - expired.freshnessLifetimeMillis) / 1000;
@@ -519,13 +554,13 @@ public record Freshness(
                 staleForbidden,
                 /* isSoftPurged= */ true,
                 /* isInvalidated= */ false,
-                /* isPresetPage= */ true,
+                /* hasOwnWindow= */ true,
                 source);
     }
 
     /** Returns whether this is the result of {@link #outdatedAt} or {@link #invalidatedAt}. */
     public boolean isOutdatedByWrite() {
-        return isInvalidated || (isPresetPage && isSoftPurged);
+        return isInvalidated || (hasOwnWindow && isSoftPurged);
     }
 
     /** Returns a copy that is not served while it is being revalidated. */
@@ -550,7 +585,7 @@ public record Freshness(
                 staleForbidden,
                 /* isSoftPurged= */ true,
                 /* isInvalidated= */ true,
-                /* isPresetPage= */ false,
+                /* hasOwnWindow= */ false,
                 source);
     }
 
@@ -570,7 +605,7 @@ public record Freshness(
                 staleForbidden,
                 isSoftPurged,
                 isInvalidated,
-                isPresetPage,
+                hasOwnWindow,
                 source);
     }
 
@@ -586,7 +621,7 @@ public record Freshness(
                 staleForbidden,
                 isPurged,
                 isInvalidated,
-                isPresetPage && staleSeconds > 0,
+                hasOwnWindow && staleSeconds > 0,
                 source);
     }
 
@@ -600,7 +635,7 @@ public record Freshness(
                         | (staleForbidden ? STALE_FORBIDDEN_BIT : 0)
                         | (isSoftPurged ? SOFT_PURGED_BIT : 0)
                         | (isInvalidated ? INVALIDATED_BIT : 0)
-                        | (isPresetPage ? PRESET_PAGE_BIT : 0);
+                        | (hasOwnWindow ? OWN_WINDOW_BIT : 0);
         buffer.putLong(responseTimeMillis)
                 .putLong(correctedInitialAgeMillis)
                 .putLong(freshnessLifetimeMillis)
@@ -636,7 +671,7 @@ public record Freshness(
                     (flags & STALE_FORBIDDEN_BIT) != 0,
                     (flags & SOFT_PURGED_BIT) != 0,
                     (flags & INVALIDATED_BIT) != 0,
-                    (flags & PRESET_PAGE_BIT) != 0,
+                    (flags & OWN_WINDOW_BIT) != 0,
                     source);
         } catch (IllegalArgumentException negative) {
             return null;

@@ -1,6 +1,6 @@
 package io.neurocache.edge.http.rules;
 
-import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.base.ContentKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.neurocache.edge.http.rules;
 
-import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.base.ContentKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import java.util.Map;
@@ -17,12 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param compresses whether the node compresses responses, as described in {@link CompressionRules}
  * @param ttlByStatus lifetimes in seconds that override the origin's headers, keyed by status code
  *     or by its first digit
- * @param staleWhileRevalidateSeconds how long a stale response may be served during revalidation,
- *     unless the response specifies its own limit
- * @param isStaleOnlyIfGuessed whether that period applies only to a preset's guesses, because a
- *     preset must not extend a lifetime that somebody chose
- * @param hasLongLivedPreset whether the route has a preset that keeps pages for hours, even if the
- *     operator has changed its lifetimes; see {@link Freshness#isPresetPage}
  * @param ignored the directives to ignore in responses that have a lifetime
  * @param keyFields the headers and cookies that select a variant in addition to those listed in
  *     Vary
@@ -38,9 +32,7 @@ public record StorePolicy(
         Caching caching,
         boolean compresses,
         Map<Integer, Long> ttlByStatus,
-        long staleWhileRevalidateSeconds,
-        boolean isStaleOnlyIfGuessed,
-        boolean hasLongLivedPreset,
+        StaleWindow window,
         Set<Directive> ignored,
         KeyFields keyFields,
         long minTtlSeconds,
@@ -64,9 +56,7 @@ public record StorePolicy(
                     Caching.AS_STATED,
                     /* compresses= */ false,
                     Map.of(),
-                    0,
-                    /* isStaleOnlyIfGuessed= */ false,
-                    /* hasLongLivedPreset= */ false,
+                    StaleWindow.OFF,
                     Set.of(),
                     KeyFields.NONE,
                     0,
@@ -76,7 +66,7 @@ public record StorePolicy(
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);
         ignored = Set.copyOf(ignored);
-        if (ttlSeconds < ESTIMATED || errorTtlMillis < 0 || staleWhileRevalidateSeconds < 0) {
+        if (ttlSeconds < ESTIMATED || errorTtlMillis < 0) {
             throw new IllegalArgumentException("a default lifetime must not be negative");
         }
     }
@@ -114,8 +104,8 @@ public record StorePolicy(
     }
 
     /**
-     * Returns the {@code ttl} or {@code default-ttl} that the operator has set, or 0 if neither is
-     * set.
+     * Returns the {@code ttl} or {@code default-ttl} that the operator has set for all responses,
+     * or 0 if there is none.
      */
     public long configuredTtlSeconds() {
         return caching == Caching.DEFAULT_FOR_PAGES ? 0 : Math.max(ttlSeconds, 0);
@@ -158,9 +148,10 @@ public record StorePolicy(
          */
         FIXED_TTL,
         /**
-         * Works like {@link #AS_STATED}, except that the default lifetime is a preset's guess, and
-         * applies only to pages with status 200. Files change far less often, whereas JSON and
-         * plain text often contain live data such as tokens or health check results.
+         * Works like {@link #AS_STATED}, except that the default lifetime is a preset's guess, even
+         * if the operator has changed its length, and applies only to pages with status 200. Files
+         * change far less often, whereas JSON and plain text often contain live data such as tokens
+         * or health check results.
          */
         DEFAULT_FOR_PAGES,
         /** Responses are never cached. */

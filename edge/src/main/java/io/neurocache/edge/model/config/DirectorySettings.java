@@ -17,7 +17,7 @@ public final class DirectorySettings {
             new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.NONE)
                     .with(RouteKey.DEFAULT_TTL, LIFETIME)
                     .with(RouteKey.ERROR_TTL, LIFETIME)
-                    .with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF)
+                    .with(RouteKey.STALE_WHILE_REVALIDATE, Duration.ZERO)
                     .with(RouteKey.PREFETCH, false)
                     .with(RouteKey.CHECK_HITS, false);
 

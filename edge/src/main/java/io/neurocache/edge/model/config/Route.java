@@ -8,10 +8,10 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
-import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.KeyFields;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.StaleIfError;
+import io.neurocache.edge.http.rules.StaleWindow;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
 import java.nio.ByteBuffer;
@@ -44,6 +44,12 @@ public final class Route {
 
     /** A missing file costs several requests, and a bucket's provider charges for each. */
     private static final Duration BUCKET_ERROR_TTL = Duration.ofSeconds(10);
+
+    /**
+     * The age at which the stale window ends under the presets with {@link #marks}. WordPress
+     * accepts the nonce in a form for as little as twelve hours.
+     */
+    private static final Duration MAX_PAGE_AGE = Duration.ofHours(10);
 
     private static final int IDENTITY_BITS = 48;
 
@@ -236,8 +242,10 @@ public final class Route {
         long defaultTtlSeconds = hasSecret ? 0 : usualTtlSeconds;
         Duration ttl = find(RouteKey.TTL);
         Duration lifetime = ttl == null ? defaultTtl() : ttl;
-        Caching byDefault =
-                isFromPreset(RouteKey.DEFAULT_TTL) ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
+        // A bucket or a directory has no live data that a preset would have to keep out.
+        boolean isForPages =
+                hasFileOrigin() ? isFromPreset(RouteKey.DEFAULT_TTL) : hasApplicationPreset();
+        Caching byDefault = isForPages ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
         Map<Integer, Long> byStatus = new HashMap<>();
         get(RouteKey.TTL_BY_STATUS)
                 .forEach((status, each) ->
@@ -254,9 +262,7 @@ public final class Route {
                         : ttl == null ? byDefault : Caching.FIXED_TTL,
                 get(RouteKey.COMPRESS),
                 byStatus,
-                staleWindow().fixed().toSeconds(),
-                isFromPreset(RouteKey.STALE_WHILE_REVALIDATE),
-                hasLongLivedPreset(),
+                staleWindow(isForPages, hasSecret),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
                 keyFields,
                 hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds(),
@@ -264,31 +270,31 @@ public final class Route {
                 get(RouteKey.SHARING));
     }
 
-    /** Returns {@code default-ttl}. A preset's long lifetime does not exceed {@code max-ttl}. */
+    /** Returns {@code default-ttl}. A preset's lifetime does not exceed {@code max-ttl}. */
     private @Nullable Duration defaultTtl() {
         Duration lifetime = find(RouteKey.DEFAULT_TTL);
         Duration limit = find(RouteKey.MAX_TTL);
-        boolean isLimited =
-                limit != null && hasLongLivedPreset() && isFromPreset(RouteKey.DEFAULT_TTL);
+        boolean isLimited = limit != null && isFromPreset(RouteKey.DEFAULT_TTL);
         return isLimited && lifetime != null && lifetime.compareTo(limit) > 0 ? limit : lifetime;
     }
 
     /**
-     * Returns {@code stale-while-revalidate}. An operator who has set {@code max-ttl} does not
-     * expect a preset to add hours to it.
+     * Returns the settings for stale responses. An operator who has set {@code max-ttl} does not
+     * expect the node to add hours to it, and a link with a secret often expires.
      */
-    private StaleWindow staleWindow() {
-        return find(RouteKey.MAX_TTL) != null && hasWindowOfLongLivedPreset()
-                ? StaleWindow.OFF
-                : get(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF);
-    }
-
-    private boolean hasWindowOfLongLivedPreset() {
-        return hasLongLivedPreset() && isFromPreset(RouteKey.STALE_WHILE_REVALIDATE);
-    }
-
-    private boolean hasLongLivedPreset() {
-        return applied.stream().map(Applied::rule).anyMatch(Route::isLongLivedPreset);
+    private StaleWindow staleWindow(boolean isForPages, boolean hasSecret) {
+        Duration window = find(RouteKey.STALE_WHILE_REVALIDATE);
+        boolean isFromPreset = isFromPreset(RouteKey.STALE_WHILE_REVALIDATE);
+        boolean isLimited = find(RouteKey.MAX_TTL) != null;
+        // A window of less than a minute shows that old responses are unwelcome.
+        boolean leavesFiles = window == null || (isForPages && window.toMinutes() > 0);
+        return new StaleWindow(
+                window == null || (isLimited && isFromPreset && isForPages)
+                        ? 0
+                        : window.toSeconds(),
+                isFromPreset,
+                leavesFiles && !isLimited && !hasSecret,
+                marks() == null ? StorePolicy.UNLIMITED : MAX_PAGE_AGE.toSeconds());
     }
 
     /**
@@ -630,21 +636,6 @@ public final class Route {
      */
     public boolean allowsExtraRequest(RouteKey<Boolean> setting, SharingTerms terms) {
         return get(setting, !terms.isGuessedPage());
-    }
-
-    /**
-     * Returns whether {@code stale-while-revalidate: auto} applies to a response whose lifetime has
-     * the given source. By default, it applies only if the lifetime is an estimate, and the route
-     * does not limit the age of its responses with {@code max-ttl}. A preset's window for
-     * long-lived pages leaves that default to the files.
-     */
-    public boolean usesAutoStale(Freshness.Source lifetime) {
-        StaleWindow window = find(RouteKey.STALE_WHILE_REVALIDATE);
-        if (window != null
-                && !(storePolicy.hasLongLivedPreset() && storePolicy.isStaleOnlyIfGuessed())) {
-            return window.isAuto();
-        }
-        return find(RouteKey.MAX_TTL) == null && lifetime == Freshness.Source.HEURISTIC;
     }
 
     /**

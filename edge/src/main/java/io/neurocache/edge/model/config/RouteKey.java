@@ -2,7 +2,6 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
-import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.AddressRange;
@@ -19,7 +18,6 @@ import io.neurocache.edge.model.config.KeyNormalizer.Parameters;
 import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.OriginRules.Http2;
 import io.neurocache.edge.model.config.Route.WhenPartitioned;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -344,22 +342,9 @@ public final class RouteKey<T> {
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 
     /** How long a stale response may be served while it is being revalidated (RFC 5861 §3). */
-    public static final RouteKey<StaleWindow> STALE_WHILE_REVALIDATE =
-            string("stale-while-revalidate", RouteKey::staleWindow);
-
-    /**
-     * The share of the responses served under {@code stale-while-revalidate: auto} that may turn
-     * out to be outdated, from 0 to 1.
-     */
-    public static final RouteKey<Double> MAX_OUTDATED =
-            string("max-outdated", RouteKey::share)
-                    .byDefault(StaleRule.DEFAULT_TOLERANCE)
-                    .shownAs(share ->
-                            BigDecimal.valueOf(share)
-                                            .movePointRight(2)
-                                            .stripTrailingZeros()
-                                            .toPlainString()
-                                    + "%");
+    public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
+            string("stale-while-revalidate", RouteKey::staleWindow)
+                    .shownAs(window -> window.isZero() ? "off" : Units.formatDuration(window));
 
     /** How long a stale response may be served during an outage of the origins (RFC 5861 §4). */
     public static final RouteKey<Duration> STALE_IF_ERROR =
@@ -633,23 +618,12 @@ public final class RouteKey<T> {
         return lifetime;
     }
 
-    private static StaleWindow staleWindow(String text) {
-        return switch (Units.asOnOrOff(text)) {
-            case "auto" -> StaleWindow.AUTO;
-            case "off" -> StaleWindow.OFF;
-            default -> {
-                Check.argument(
-                        text.matches("\\d.*"), "must be auto, off, or a duration such as 1h");
-                yield new StaleWindow(lifetime(text), /* isAuto= */ false);
-            }
-        };
-    }
-
-    private static Double share(String text) {
-        Check.argument(
-                text.matches("(100|\\d{1,2}(\\.\\d{1,3})?)%"),
-                "must be a percentage between 0% and 100%, such as 0.5%");
-        return new BigDecimal(text.replace("%", "")).movePointLeft(2).doubleValue();
+    private static Duration staleWindow(String text) {
+        if (Units.asOnOrOff(text).equals("off")) {
+            return Duration.ZERO;
+        }
+        Check.argument(text.matches("\\d.*"), "must be off, or a duration such as 1h");
+        return lifetime(text);
     }
 
     private static @Nullable Duration ttl(Mapping from, String key) {

@@ -4,9 +4,7 @@ import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.config.StaleWindow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +18,6 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records, for each site, how often cached responses were checked against the origin and what the
@@ -241,11 +238,7 @@ public final class AuditLog {
             Route route = listed.route();
             if (route.isObserved()) {
                 next.computeIfAbsent(route.site(), _ -> new ArrayList<>())
-                        .add(
-                                new RouteSettings(
-                                        route.identity(),
-                                        route.storePolicy(),
-                                        route.find(RouteKey.STALE_WHILE_REVALIDATE)));
+                        .add(new RouteSettings(route.identity(), route.storePolicy()));
             }
         }
         sites.keySet().removeIf(site -> !Objects.equals(observedRoutes.get(site), next.get(site)));
@@ -283,8 +276,7 @@ public final class AuditLog {
     }
 
     /** The settings that determine which responses a route would serve from the cache. */
-    private record RouteSettings(
-            long identity, StorePolicy policy, @Nullable StaleWindow staleWindow) {}
+    private record RouteSettings(long identity, StorePolicy policy) {}
 
     /** The mutable counterpart of a {@link Report}. */
     private static final class SiteLog {

@@ -18,11 +18,7 @@ public interface CacheRefresher {
         FRESH,
         /** The object is stored, but must be revalidated before it is served. */
         STALE,
-        /**
-         * The object is not refreshed, because {@code stale-while-revalidate: auto} applies to it
-         * and it does not keep changing.
-         */
-        LEFT_TO_AUTO,
+
         /** The object is not stored for the current routes, or has been purged. */
         ABSENT,
         /**

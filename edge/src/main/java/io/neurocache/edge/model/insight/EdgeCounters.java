@@ -28,26 +28,7 @@ public final class EdgeCounters extends Counters {
             cache(
                     "check_requests",
                     "Extra requests that were sent to origins to check cached responses.");
-    public final LongAdder refetchedUnchanged =
-            cache(
-                    "refetched_unchanged",
-                    "Cached responses that were fetched again or revalidated, and had not"
-                            + " changed.");
-    public final LongAdder refetchedChanged =
-            cache(
-                    "refetched_changed",
-                    "Cached responses that were fetched again and had changed or been withdrawn.");
 
-    public final LongAdder autoOutdated =
-            cache(
-                    "auto_outdated",
-                    "Expired responses that were served as probably unchanged, but turned out to be"
-                            + " outdated.");
-    public final LongAdder autoStops =
-            cache(
-                    "auto_stops",
-                    "Number of times a route stopped serving expired responses because it exceeded"
-                            + " max-outdated.");
     public final LongAdder passed = cache("passed", "Requests that bypassed the cache.");
     public final LongAdder stored = cache("stored", "Responses stored in the cache.");
     public final LongAdder notStored =

@@ -8,9 +8,8 @@ public enum Mechanism {
     PAGE_FILES,
     /** A popular object is fetched again after a purge or a configuration change. */
     REFILL,
-    /** An expired response is served under {@code stale-while-revalidate: auto}. */
-    AUTO,
-    /** An expired response is served within a fixed {@code stale-while-revalidate} window. */
+
+    /** An expired response is served while it is refreshed. */
     STALE,
     /** A popular object is copied from another node before a visitor requests it here. */
     ZONES,

@@ -14,7 +14,6 @@ class ObserverTest {
         "SERVE, true, HIT",
         "SERVE_STALE, false, HIT",
         "SERVE_AND_REVALIDATE, true, HIT_AND_FETCH",
-        "SERVE_AUTO_STALE, true, HIT_AND_FETCH",
         "VALIDATE, false, FETCH",
         "REFETCH, false, FETCH",
         "REMOVE, false, FETCH",

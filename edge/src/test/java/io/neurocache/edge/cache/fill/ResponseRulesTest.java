@@ -15,7 +15,6 @@ import io.neurocache.edge.cache.upstream.Coverage;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
-import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -216,13 +215,8 @@ class ResponseRulesTest {
 
             var peer =
                     new PeerResponseInfo(
-                            2,
-                            1,
-                            false,
-                            given.contains(Given.UPLOAD),
-                            OptionalInt.empty(),
-                            ChangeRecord.NONE,
-                            false);
+                            2, 1, false, given.contains(Given.UPLOAD), OptionalInt.empty(), false);
+
             return new ResponseRules.Received(
                     new ResponseHead(status, fields.build()),
                     given.contains(Given.LARGE) ? 1 << 30 : 100,

@@ -136,9 +136,7 @@ class Rfc9111FreshnessTest {
                 caching,
                 /* compresses= */ false,
                 Map.of(),
-                0,
-                /* isStaleOnlyIfGuessed= */ false,
-                /* hasLongLivedPreset= */ false,
+                StaleWindow.OFF,
                 Set.of(),
                 KeyFields.NONE,
                 0,
@@ -168,9 +166,7 @@ class Rfc9111FreshnessTest {
                 StorePolicy.Caching.AS_STATED,
                 /* compresses= */ false,
                 Map.of(),
-                0,
-                /* isStaleOnlyIfGuessed= */ false,
-                /* hasLongLivedPreset= */ false,
+                StaleWindow.OFF,
                 Set.of(),
                 KeyFields.NONE,
                 0,
@@ -324,9 +320,7 @@ class Rfc9111FreshnessTest {
                         StorePolicy.Caching.AS_STATED,
                         /* compresses= */ false,
                         Map.of(404, 10L, 3, 60L),
-                        30,
-                        /* isStaleOnlyIfGuessed= */ false,
-                        /* hasLongLivedPreset= */ false,
+                        new StaleWindow(30, false, false, StorePolicy.UNLIMITED),
                         Set.of(),
                         KeyFields.NONE,
                         0,
@@ -357,9 +351,7 @@ class Rfc9111FreshnessTest {
                         StorePolicy.Caching.AS_STATED,
                         /* compresses= */ false,
                         Map.of(),
-                        30,
-                        /* isStaleOnlyIfGuessed= */ false,
-                        /* hasLongLivedPreset= */ false,
+                        new StaleWindow(30, false, false, StorePolicy.UNLIMITED),
                         Set.of(),
                         KeyFields.NONE,
                         0,
@@ -368,7 +360,7 @@ class Rfc9111FreshnessTest {
         assertEquals(30, whileRevalidate("max-age=1", policy));
         assertEquals(5, whileRevalidate("max-age=1, stale-while-revalidate=5", policy));
         assertEquals(0, whileRevalidate("max-age=1, must-revalidate", policy));
-        assertEquals(policy.staleWhileRevalidateSeconds(), whileRevalidate("s-maxage=1", policy));
+        assertEquals(policy.window().seconds(), whileRevalidate("s-maxage=1", policy));
     }
 
     private static long whileRevalidate(String cacheControl, StorePolicy policy) {

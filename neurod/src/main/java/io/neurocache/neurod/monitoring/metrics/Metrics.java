@@ -267,10 +267,7 @@ final class Metrics {
     }
 
     private static void upstreams(Section cache) {
-        cache.counter(
-                "auto_stale",
-                "Expired responses that were served because they had probably not changed.",
-                s -> s.edge.counters().mechanisms.waitsAvoided(Mechanism.AUTO));
+
         cache.gauge(
                 "fills",
                 "Number of objects currently being fetched into the cache.",
@@ -348,7 +345,7 @@ final class Metrics {
         predict.counter(
                 "waits_avoided{mechanism}",
                 "Requests that did not have to wait, by the mechanism that spared them: refresh,"
-                        + " page_files, refill, auto, stale, zones or read_ahead.",
+                        + " page_files, refill, stale, zones or read_ahead.",
                 s -> Sample.byName(Mechanism.values(), s.edge.counters().mechanisms::waitsAvoided));
         predict.counter(
                 "waits_caused{mechanism}",

@@ -4,12 +4,10 @@ import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -20,21 +18,8 @@ import java.util.function.UnaryOperator;
  *
  * @param fills a sample of the last day's cacheable misses, used to estimate the origins' response
  *     times
- * @param changes how often each route's expired responses had changed. These counts are not limited
- *     to the period, and are included only for findings.
  */
-public record Traffic(
-        long seconds, List<Part> parts, List<SampledRequest> fills, List<RouteChanges> changes) {
-    public Traffic {
-        // A node that runs an earlier release does not send any changes.
-        changes = Objects.requireNonNullElse(changes, List.of());
-    }
-
-    /** Creates a summary without change counts. */
-    Traffic(long seconds, List<Part> parts, List<SampledRequest> fills) {
-        this(seconds, parts, fills, List.of());
-    }
-
+public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills) {
     /**
      * The requests of one kind for one site.
      *
@@ -50,8 +35,7 @@ public record Traffic(
         return new Traffic(
                 nodes.stream().mapToLong(Traffic::seconds).max().orElse(0),
                 nodes.stream().flatMap(each -> each.parts.stream()).toList(),
-                nodes.stream().flatMap(each -> each.fills.stream()).toList(),
-                nodes.stream().flatMap(each -> each.changes.stream()).toList());
+                nodes.stream().flatMap(each -> each.fills.stream()).toList());
     }
 
     public List<SampledRequest> requests() {
@@ -74,7 +58,7 @@ public record Traffic(
      * an obstacle is no longer reported once the operator has removed it.
      */
     public Traffic under(Routes routes) {
-        return new Traffic(seconds, mapSamples(each -> each.under(routes)), fills, changes);
+        return new Traffic(seconds, mapSamples(each -> each.under(routes)), fills);
     }
 
     private List<Part> mapSamples(UnaryOperator<SampledRequest> change) {
@@ -84,11 +68,6 @@ public record Traffic(
             changed.add(new Part(part.site, part.kind, part.requests, part.bytes, sample.toList()));
         }
         return changed;
-    }
-
-    /** Returns a copy that includes the given change counts. */
-    public Traffic withChanges(List<RouteChanges> counts) {
-        return new Traffic(seconds, parts, fills, counts);
     }
 
     public boolean isEstimated() {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.KeyFields;
+import io.neurocache.edge.http.rules.StaleWindow;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -156,9 +157,7 @@ final class OriginsFileTest {
                         StorePolicy.Caching.AS_STATED,
                         /* compresses= */ false,
                         Map.of(),
-                        0,
-                        /* isStaleOnlyIfGuessed= */ false,
-                        /* hasLongLivedPreset= */ false,
+                        StaleWindow.OFF,
                         Set.of(),
                         KeyFields.NONE,
                         0,

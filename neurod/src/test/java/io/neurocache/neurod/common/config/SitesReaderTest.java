@@ -467,7 +467,7 @@ final class SitesReaderTest {
 
         Route page = match(routes, "a", "p");
         assertEquals(Map.of(200, 3600L, 404, 10L, 3, 0L), page.storePolicy().ttlByStatus());
-        assertEquals(60, page.storePolicy().staleWhileRevalidateSeconds());
+        assertEquals(60, page.storePolicy().window().seconds());
         assertEquals(List.of(Map.of("ali", hash)), page.access().users());
         Route api = match(routes, "a", "api/x");
         assertEquals(List.of(), api.access().users());

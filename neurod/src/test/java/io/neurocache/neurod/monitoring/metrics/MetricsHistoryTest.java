@@ -268,7 +268,7 @@ class MetricsHistoryTest {
                 .put("policy_saved", 7)
                 .putObject("spent")
                 .put("refresh", 2)
-                .put("auto", 3);
+                .put("stale", 3);
         long[] columns = MetricsHistory.columns(stats);
         assertEquals(5, columns[MetricsHistory.COLUMNS.indexOf("predict.spent")]);
         assertEquals(7, columns[MetricsHistory.COLUMNS.indexOf("predict.policy_saved")]);

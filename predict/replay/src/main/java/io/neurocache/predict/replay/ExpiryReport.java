@@ -2,7 +2,6 @@ package io.neurocache.predict.replay;
 
 import static io.neurocache.predict.replay.Answer.format;
 
-import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.trace.Trace;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,7 +20,7 @@ import java.util.stream.IntStream;
 final class ExpiryReport {
     private static final long HOUR = 3_600;
     private static final long DAY = 24 * HOUR;
-    private static final double STRICT_TOLERANCE = 0.01;
+
     private static final int LONGER_LIFETIME_FACTOR = 6;
 
     private static final List<String> HEADER =
@@ -87,21 +86,14 @@ final class ExpiryReport {
     /** Returns the settings to compare, starting with the baseline of waiting at every expiry. */
     private Set<Lifetime> choices() {
         double seconds = given.seconds();
-        Staleness auto = new Staleness.Auto(options.tolerance(), /* hasPreset= */ false);
-        Staleness withPreset = new Staleness.Auto(options.tolerance(), /* hasPreset= */ true);
-        Staleness strict = new Staleness.Auto(STRICT_TOLERANCE, /* hasPreset= */ false);
         return new LinkedHashSet<>(
                 List.of(
-                        new Lifetime(seconds, 0, Staleness.OFF),
-                        new Lifetime(seconds, given.budget(), Staleness.OFF),
-                        new Lifetime(LONGER_LIFETIME_FACTOR * seconds, 0, Staleness.OFF),
-                        new Lifetime(seconds, 0, new Staleness.Fixed(HOUR)),
-                        new Lifetime(seconds, 0, new Staleness.Fixed(6 * HOUR)),
-                        new Lifetime(seconds, 0, new Staleness.Fixed(DAY)),
-                        new Lifetime(seconds, 0, strict),
-                        new Lifetime(seconds, 0, withPreset),
-                        new Lifetime(seconds, 0, auto),
-                        new Lifetime(seconds, given.budget(), auto),
+                        new Lifetime(seconds, 0, 0),
+                        new Lifetime(seconds, given.budget(), 0),
+                        new Lifetime(LONGER_LIFETIME_FACTOR * seconds, 0, 0),
+                        new Lifetime(seconds, 0, HOUR),
+                        new Lifetime(seconds, 0, 6 * HOUR),
+                        new Lifetime(seconds, 0, DAY),
                         given));
     }
 
@@ -124,27 +116,11 @@ final class ExpiryReport {
         if (choice.seconds() > given.seconds()) {
             return "min-ttl: " + duration((long) choice.seconds());
         }
-        if (choice.staleness().equals(Staleness.OFF)) {
+        if (choice.staleSeconds() == 0) {
             return choice.budget() > 0 ? "prefetch" : "wait for the origin";
         }
-        String value =
-                switch (choice.staleness()) {
-                    case Staleness.Fixed(long seconds) -> duration(seconds);
-                    case Staleness.Auto auto -> label(auto);
-                };
+        String value = duration(choice.staleSeconds());
         return "stale-while-revalidate: " + value + (choice.budget() > 0 ? ", and prefetch" : "");
-    }
-
-    private static String label(Staleness.Auto auto) {
-        String value =
-                auto.tolerance() == StaleRule.DEFAULT_TOLERANCE
-                        ? "auto"
-                        : "auto, max-outdated: " + percent(auto.tolerance());
-        return auto.hasPreset() ? value + ", with a preset" : value;
-    }
-
-    private static String percent(double share) {
-        return format("%.4f", 100 * share).replaceFirst("\\.?0+$", "") + '%';
     }
 
     /** Formats a duration as it would be written in a configuration file. */

@@ -1,7 +1,6 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.accesslog.LogFormat;
 import io.neurocache.predict.agent.AgentWeights;
 import io.neurocache.predict.model.ModelFile;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  neurod replay /var/log/nginx/access.log*",
             "  neurod replay access.log --sizes 8GiB --plot sizes.svg",
-            "  neurod replay access.log --ttl 10m --stale-while-revalidate auto",
+            "  neurod replay access.log --ttl 10m --stale-while-revalidate 9h",
             "  neurod replay access.log --price cache=1.5,gb=0.05",
             "  zstdcat logs/*.zst | neurod replay -",
             "",
@@ -84,17 +83,9 @@ final class ReplayOptions {
             names = "--stale-while-revalidate",
             paramLabel = "TIME",
             description =
-                    "How long expired responses are served while they are revalidated: a duration,"
-                            + " auto or off. Requires --ttl. Default: off.")
+                    "How long expired responses are served while they are revalidated: a duration"
+                            + " or off. Requires --ttl. Default: off.")
     private String stale = "off";
-
-    @Option(
-            names = "--max-outdated",
-            paramLabel = "SHARE",
-            description =
-                    "Percentage of stale responses that may be outdated when"
-                            + " --stale-while-revalidate is auto. Default: 10%%.")
-    private String maxOutdated = "";
 
     @Option(
             names = "--prefetch-budget",
@@ -179,7 +170,7 @@ final class ReplayOptions {
         sizes();
         contenders();
         finiteLifetime();
-        Check.argument(tolerance() <= 1, "--max-outdated must be at most 100%");
+
         Check.argument(
                 stale.equals("off") || !ttl.isEmpty(),
                 "--stale-while-revalidate requires a lifetime, such as --ttl 10m");
@@ -216,26 +207,15 @@ final class ReplayOptions {
 
     /** Returns the expiry settings, assuming a typical lifetime if none was specified. */
     Lifetime finiteLifetime() {
-        Staleness staleness =
+        long staleSeconds =
                 switch (stale) {
-                    case "off", "0" -> Staleness.OFF;
-                    case "auto" -> new Staleness.Auto(tolerance(), /* hasPreset= */ false);
-                    default ->
-                            new Staleness.Fixed(
-                                    seconds(
-                                            stale,
-                                            "--stale-while-revalidate must be auto, off or"));
+                    case "off", "0" -> 0;
+                    default -> seconds(stale, "--stale-while-revalidate must be off or");
                 };
         double share = share(budget, "--prefetch-budget");
         return ttl.isEmpty()
                 ? Lifetime.TYPICAL
-                : new Lifetime((double) seconds(ttl, "--ttl must be"), share, staleness);
-    }
-
-    double tolerance() {
-        return maxOutdated.isEmpty()
-                ? StaleRule.DEFAULT_TOLERANCE
-                : share(maxOutdated, "--max-outdated");
+                : new Lifetime((double) seconds(ttl, "--ttl must be"), share, staleSeconds);
     }
 
     private static long seconds(String text, String errorPrefix) {

@@ -27,7 +27,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -291,8 +290,7 @@ final class SiteReplay implements WarmedCache {
             if (!isCached) {
                 lookUp(key);
             }
-            long bytes =
-                    isCached ? copies.revalidate(key, now, 0, List.of()) : copies.fetch(key, now);
+            long bytes = isCached ? copies.revalidate(key, now) : copies.fetch(key, now);
             originBytes += bytes;
             warmer.fetched(name, response(key, Source.ORIGIN), bytes, now);
         }
@@ -302,10 +300,7 @@ final class SiteReplay implements WarmedCache {
         if (!cache.holds(key)) {
             return new Response(source, 0, 0, 0);
         }
-        double stale =
-                lifetime.staleness() instanceof Staleness.Fixed(long seconds)
-                        ? (double) seconds
-                        : 0;
+        double stale = (double) lifetime.staleSeconds();
         return new Response(
                 source,
                 copies.expiresAt(key) + stale - now,
@@ -326,21 +321,18 @@ final class SiteReplay implements WarmedCache {
             outdatedFresh += copies.isOutdated(key) ? 1 : 0;
             return Outcome.HIT;
         }
-        long client = client(request);
+
         Source source = miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN;
         long bytes;
-        if (miss == Miss.EXPIRED && copies.allowsStale(key, client, now)) {
+        if (miss == Miss.EXPIRED && copies.allowsStale(key, now)) {
             source = Source.STALE;
             staleResponses++;
             outdatedStale += copies.isOutdated(key) ? 1 : 0;
-            bytes = copies.revalidate(key, now, 1, List.of(client));
+            bytes = copies.revalidate(key, now);
         } else {
             misses.merge(miss, 1L, Long::sum);
             missedMillis += trace.millis(key);
-            bytes =
-                    miss == Miss.EXPIRED
-                            ? copies.revalidate(key, now, 0, List.of(client))
-                            : copies.fetch(key, now);
+            bytes = miss == Miss.EXPIRED ? copies.revalidate(key, now) : copies.fetch(key, now);
         }
         originBytes += bytes;
         return new Outcome(source, bytes);
@@ -373,9 +365,7 @@ final class SiteReplay implements WarmedCache {
         if (!cache.holds(key)) {
             return State.ABSENT;
         }
-        if (lifetime.staleness() instanceof Staleness.Auto && !copies.keepsChanging(key)) {
-            return State.LEFT_TO_AUTO;
-        }
+
         return now < copies.expiresAt(key) ? State.FRESH : State.STALE;
     }
 

@@ -34,7 +34,7 @@ class ExpiryReportTest {
     }
 
     @Test
-    void autoServesTheStablePageAndWaitsForTheChangingOne() throws IOException {
+    void comparesALongerLifetimeWithAStaleWindow() throws IOException {
         for (int i = 0; i < 50; i++) {
             request(20 * i, "/about", 200, 1_000);
             request(20 * i, "/news", 200, 1_000 + i);
@@ -43,17 +43,7 @@ class ExpiryReportTest {
         assertThat(replay())
                 .contains("lifetime of 10m and room for every object, 100 requests would have")
                 .contains("min-ttl: 1h -66.0 -66.0 -66.0 33.00 0.00")
-                .contains("stale-while-revalidate: 1h -98.0 0.0 0.0 49.00 50.00")
-                .contains("stale-while-revalidate: auto -47.0 0.0 0.0 0.00 0.00");
-    }
-
-    @Test
-    void aPresetLimitsTheAgeOfPages() throws IOException {
-        for (int i = 0; i < 50; i++) {
-            request(11 * 60 * i, "/about", 200, 1_000);
-        }
-
-        assertThat(replay()).contains("auto, with a preset 0.0 ", "revalidate: auto -");
+                .contains("stale-while-revalidate: 1h -98.0 0.0 0.0 49.00 50.00");
     }
 
     @Test
@@ -105,8 +95,8 @@ class ExpiryReportTest {
         request(0, "/", 200, 1_000);
         request(20, "/", 200, 1_000);
 
-        assertThat(replay("--max-outdated=0.5%"))
-                .contains("stale-while-revalidate: 1h -50.0 0.0 0.0\n", "auto, max-outdated: 0.5% ")
+        assertThat(replay())
+                .contains("stale-while-revalidate: 1h -50.0 0.0 0.0\n")
                 .contains("The risk of outdated responses is unknown");
     }
 }

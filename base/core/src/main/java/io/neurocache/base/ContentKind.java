@@ -1,20 +1,17 @@
-package io.neurocache.base.staleness;
+package io.neurocache.base;
 
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A coarse classification of responses. {@link StaleRule} keeps separate statistics for each kind,
- * because a site's pages typically change far more often than its images and scripts.
- */
+/** A coarse classification of responses by their media type. */
 public enum ContentKind {
     /** An HTML document. */
-    PAGE("pages"),
+    PAGE,
     /** An image, script, style sheet, font, video or download. */
-    FILE("files"),
+    FILE,
     /** An API response, feed or playlist, plain text, or a response without a media type. */
-    DATA("data responses");
+    DATA;
 
     private static final Set<String> FILE_EXTENSIONS =
             Set.of(
@@ -26,17 +23,6 @@ public enum ContentKind {
 
     private static final Set<String> DATA_EXTENSIONS =
             Set.of("atom", "csv", "json", "m3u8", "mpd", "rss", "txt", "xml");
-
-    private final String plural;
-
-    ContentKind(String plural) {
-        this.plural = plural;
-    }
-
-    /** Returns a plural noun for use in messages, such as "pages". */
-    public String plural() {
-        return plural;
-    }
 
     /** Classifies a response by its {@code Content-Type} header, which is null if it is absent. */
     public static ContentKind ofMediaType(@Nullable String contentType) {
