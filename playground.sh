@@ -136,7 +136,7 @@ prediction() {
   expect "the blog has changed" 'revision 2$'
   # On a busy machine, a node may have missed the readers of some posts.
   within "$stop_deadline_seconds" has_refreshed "$posts" || within "$start_deadline_seconds" has_refreshed 1 || true
-  note "While nobody was reading, the nodes refreshed $(total page_prefetches) posts. Now a reader returns."
+  note "While nobody was reading, the nodes refreshed $(total prefetches) posts. Now a reader returns."
   run "./playground.sh read cold"
   local cold=$output
   run "./playground.sh read warm"
@@ -147,8 +147,7 @@ prediction() {
   fi
   output=$cold$'\n'$output
   expect "every post showed the edit" " $posts showed revision 2" 2
-  note "A new site may spend up to 100 renders on such refreshes. After that, the nodes spend only the renders that"
-  note "they have saved compared with a ten-minute cache."
+  note "Such refreshes take at most one hour of an origin's time a day."
   if ! responds "$edge/metrics.json" '"model":"shipped"'; then
     note "GPT-2 is not running, so a simple rule chose the order of the refreshes. See $state/node1.log."
   elif [ "$(total forecasts)" -gt 0 ]; then
@@ -332,7 +331,7 @@ total() {
   curl "$all_edges/metrics.json" | grep -o "\"$1\":[0-9]*" | awk -F: '{ sum += $2 } END { print sum + 0 }' || true
 }
 
-has_refreshed() { [ "$(total page_prefetches)" -ge "$1" ]; }
+has_refreshed() { [ "$(total prefetches)" -ge "$1" ]; }
 
 give_up_on() {
   tail -n 20 "$state/$1.log" >&2

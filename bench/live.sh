@@ -50,7 +50,7 @@ run() {
   pids+=($!)
   for node in 1 2 3; do
     bin/neurod --id "$node" --config "$work/nodes.yaml" --origins "$work/origins.yaml" --data-dir "$work/node-$node" \
-      --slab-size "${SLAB:-8m}" --eviction "${EVICTION:-lru}" --prefetch-budget 0 2>"$work/log-$node" &
+      --slab-size "${SLAB:-8m}" --eviction "${EVICTION:-lru}" --prefetch-time 0 2>"$work/log-$node" &
     pids+=($!)
   done
   until_up "$origin" /count

@@ -31,7 +31,7 @@ def main():
     args = parser.parse_args()
     for log in args.logs:
         for name, options in (("without auto", []), ("with auto", ["--stale-while-revalidate", "auto"])):
-            waits, stale, fetches = replay(args, log, *options, "--prefetch-budget", "0")
+            waits, stale, fetches = replay(args, log, *options, "--prefetch-time", "0")
             waits_left, _, all_fetches = replay(args, log, *options)
             # Without prefetching, each wait and each stale response causes one fetch.
             requests = fetches / (waits + stale)

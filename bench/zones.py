@@ -70,7 +70,7 @@ class Cluster:
             for target in (port + EDGE, port + RAFT):
                 await asyncio.start_server(partial(self.relay_tcp, target), "127.0.0.1", target + RELAY)
             node = cleanup.enter_context(Node(
-                "--slab-size", "1g", "--prefetch-budget", "25%" if self.is_copying else "0",
+                "--slab-size", "1g", "--prefetch-time", "1h" if self.is_copying else "0",
                 origins={"listen": [{"http": f"127.0.0.1:{port}"}], "sites": {HOST: site}},
                 ports=(port + EDGE, port + RAFT), neurod=neurod))
             cleanup.callback(node.kill)

@@ -24,7 +24,7 @@ class Node(launcher.Node):
     def __init__(self, logs, settings=None):
         super().__init__(
             "--origins", "origins.yaml", "--access-log", logs / "access.log", "--slab-size", "64m",
-            "--prefetch-budget", "0",
+            "--prefetch-time", "0",
             # Each event loop has its own origin connections, and Varnish's scripted origins accept only one at a time.
             "--limit", "io-threads=1",
             ports=(ADMIN_PORT, RAFT_PORT), log=logs / "node.log")

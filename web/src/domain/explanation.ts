@@ -24,7 +24,7 @@ export interface Explanation {
     } | null;
     stored: { bytes: number } | null;
     /** The predicted demand for the object, and the decision that the node bases on it. */
-    forecast: { text: string; decision: string; files: readonly string[] } | null;
+    forecast: { text: string; decision: string } | null;
     node: number;
     edges: readonly { id: number; stored: boolean }[];
     response: readonly { name: string; value: string }[];
@@ -105,7 +105,6 @@ function readForecast(forecast: Json) {
     return {
         text: text(forecast, "text"),
         decision: text(forecast, "decision_text"),
-        files: list(forecast, "files").map(String),
     };
 }
 

@@ -4,14 +4,12 @@ import { ago, bytes, duration, NO_DATA, percent, rate, waitingTime } from "./for
 import { counters } from "./metrics";
 import {
     accountOf,
+    allowancesOf,
     CHARTED,
-    extraShare,
     forecastBins,
     gainsPerMinute,
     mostPrefetched,
     savedShares,
-    warmingByOrigin,
-    warmPagesOf,
 } from "./prediction";
 
 test("the rows of the account add up to what the origins received", () => {
@@ -20,8 +18,7 @@ test("the rows of the account add up to what the origins received", () => {
         received_for_visitors: 70,
         received_for_polls: 2,
         spent: { refresh: 20, stale: 4 },
-        waits_avoided: { refresh: 11, stale: 5 },
-        waits_caused: { refresh: 1 },
+        waits_avoided: { refresh: 10, stale: 5 },
     };
     const account = accountOf([{ predict }, null, { predict }]);
     expect(account).toMatchObject({ waits: 30, spent: 48, received: 200 });
@@ -58,36 +55,22 @@ test("a waiting time may be short or negative", () => {
     expect([0, 0.44, -2, 75].map(waitingTime)).toEqual(["0 s", "0.4 s", "-2.0 s", "1 min 15 s"]);
 });
 
-test("the budget of an origin is used by all nodes together", () => {
-    const node = (origin: string, requests: number, without: number) => ({
-        predict: {
-            origins: { [origin]: { origin_requests: requests, origin_requests_without: without } },
-        },
+test("the allowance of an origin is used by all nodes together", () => {
+    const node = (origin: string, seconds: number) => ({
+        predict: { allowed_seconds: 1200, spent_seconds: { [origin]: seconds } },
     });
-    const all = [node("a.example", 0, 0), null, node("b.example", 7, 4), node("b.example", 3, 4)];
-    expect(warmingByOrigin(all).map(([origin, each]) => [origin, extraShare(each)])).toEqual([
-        ["b.example", 0.25],
-        ["a.example", null],
+    expect(
+        allowancesOf([node("a.example", 0), null, node("b.example", 7), node("b.example", 3)]),
+    ).toEqual([
+        { origin: "b.example", spentSeconds: 10, allowedSeconds: 3600 },
+        { origin: "a.example", spentSeconds: 0, allowedSeconds: 3600 },
     ]);
-});
-
-test("nodes add up their warm pages and their renders", () => {
-    const node = (pages: number, warm: number) => ({
-        predict: { pages, pages_warm: warm, page_prefetches: 10, page_renders_plain: 30 },
-    });
-    expect(warmPagesOf([node(40, 39), null, node(50, 30)])).toMatchObject({
-        known: 90,
-        warm: 69,
-        prefetches: 20,
-        plainRenders: 60,
-    });
-    expect(warmPagesOf([node(0, 0), null])).toBeNull();
 });
 
 test("prefetched objects are weighted by sampling", () => {
     const events = [
         event("prefetch", { key: "a", score: 2, reason: "expiry", sample: 3 }),
-        event("prefetch", { key: "b", score: 1, reason: "page", sample: 1 }),
+        event("prefetch", { key: "b", score: 1, reason: "purge", sample: 1 }),
         event("prefetch", { key: "a", score: 0.5, reason: "expiry", sample: 1 }),
     ];
     expect(mostPrefetched(events, 2, 5)).toEqual([

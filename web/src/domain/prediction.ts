@@ -3,71 +3,26 @@ import type { Metrics } from "../api/wire.gen";
 import { bytes } from "./format";
 import { ratio, total } from "./metrics";
 
-/**
- * The effect of prefetching: the actual counts, alongside estimates of what they would have been
- * without prefetching.
- */
-export interface Warming {
-    savedSeconds: number;
-    originRequests: number;
-    originRequestsWithout: number;
+/** The time that refreshes have taken from an origin during the last day, and its limit. */
+export interface Allowance {
+    origin: string;
+    spentSeconds: number;
+    allowedSeconds: number;
 }
 
-function warming(counter: (name: string) => number): Warming {
-    return {
-        savedSeconds: counter("wait_seconds_without") - counter("wait_seconds"),
-        originRequests: counter("origin_requests"),
-        originRequestsWithout: counter("origin_requests_without"),
-    };
-}
-
-/**
- * Returns the relative increase in origin requests caused by prefetching, or null if there would
- * have been no origin requests without it.
- */
-export function extraShare({ originRequests, originRequestsWithout }: Warming): number | null {
-    return originRequestsWithout === 0 ? null : originRequests / originRequestsWithout - 1;
-}
-
-/**
- * Returns the effect of prefetching on each origin since the nodes started, busiest origin first.
- */
-export function warmingByOrigin(all: readonly (Metrics | null)[]): [string, Warming][] {
+/** Adds up the nodes' shares of each origin's allowance, starting with the most used one. */
+export function allowancesOf(all: readonly (Metrics | null)[]): Allowance[] {
+    const allowedSeconds = total(all, "predict.allowed_seconds") ?? 0;
     const tables = all
-        .map((each) => (isObject(each?.predict) ? each.predict.origins : null))
+        .map((each) => (isObject(each?.predict) ? each.predict.spent_seconds : null))
         .filter(isObject);
     return [...new Set(tables.flatMap((table) => Object.keys(table)))]
-        .map((origin): [string, Warming] => {
-            const rows = tables.map((table) => table[origin]).filter(isObject);
-            return [origin, warming((name) => total(rows, name) ?? 0)];
-        })
-        .sort(([, a], [, b]) => b.originRequestsWithout - a.originRequestsWithout);
-}
-
-/** The pages that are kept warm, and the renders that this has cost since the nodes started. */
-export interface WarmPages {
-    known: number;
-    warm: number;
-    waitsAvoided: number;
-    prefetches: number;
-    renders: number;
-    /** The renders that a plain ten-minute cache would have caused. */
-    plainRenders: number;
-}
-
-/** Adds up the nodes' figures on warm pages, or returns null if no node knows such a page. */
-export function warmPagesOf(all: readonly (Metrics | null)[]): WarmPages | null {
-    const known = total(all, "predict.pages") ?? 0;
-    if (known === 0) return null;
-    const sum = (name: string) => total(all, `predict.page_${name}`) ?? 0;
-    return {
-        known,
-        warm: total(all, "predict.pages_warm") ?? 0,
-        waitsAvoided: sum("waits_avoided"),
-        prefetches: sum("prefetches"),
-        renders: sum("renders"),
-        plainRenders: sum("renders_plain"),
-    };
+        .map((origin) => ({
+            origin,
+            spentSeconds: tables.reduce((sum, table) => sum + Number(table[origin] ?? 0), 0),
+            allowedSeconds,
+        }))
+        .sort((a, b) => b.spentSeconds - a.spentSeconds);
 }
 
 export interface Prefetched {
@@ -96,9 +51,7 @@ export function mostPrefetched(
 }
 
 const MECHANISMS = [
-    ["refresh", "Refresh", "Fetches an object again before it expires."],
-    ["page_files", "Page files", "Fetches the expired files of a requested page."],
-    ["refill", "Refill", "Fetches popular objects again after a purge."],
+    ["refresh", "Refresh", "Fetches an object again before it expires, or after a purge."],
     ["stale", "Stale", "Serves an expired copy while it is refreshed."],
     ["zones", "Zones", "Copies popular objects from other nodes."],
     ["read_ahead", "Read-ahead", "Fetches the next URLs of a numbered sequence."],
@@ -125,7 +78,7 @@ export function accountOf(all: readonly (Metrics | null)[]): Account | null {
             id === "zones" && sum("copied_bytes") > 0
                 ? `${meaning} It has copied ${bytes(sum("copied_bytes"))}.`
                 : meaning,
-        waits: sum(`waits_avoided.${id}`) - sum(`waits_caused.${id}`),
+        waits: sum(`waits_avoided.${id}`),
         requests: sum(`spent.${id}`),
     }));
     const spent = rows.reduce((before, row) => before + row.requests, 0);
@@ -192,7 +145,6 @@ export const CHARTED = [
     "predict.policy_saved_lru",
     "storage.evictions",
     "predict.waits_avoided",
-    "predict.waits_caused",
     "predict.spent",
 ] as const;
 
@@ -213,6 +165,5 @@ export function savedShares(rates: readonly number[]): [number | null, number | 
 
 /** Returns the waits that the mechanisms avoid and the origin requests that they send, per minute. */
 export function gainsPerMinute(rates: readonly number[]): [number, number] {
-    const waits = rateOf(rates, "predict.waits_avoided") - rateOf(rates, "predict.waits_caused");
-    return [60 * Math.max(0, waits), 60 * rateOf(rates, "predict.spent")];
+    return [60 * rateOf(rates, "predict.waits_avoided"), 60 * rateOf(rates, "predict.spent")];
 }

@@ -270,12 +270,6 @@ function Forecast({ forecast }: Pick<Explanation, "forecast">) {
             <p>
                 <strong>{forecast.decision}</strong>
             </p>
-            {forecast.files.length === 0 ? null : (
-                <small>
-                    A request for this URL also prefetches these files if they are stale:{" "}
-                    {forecast.files.join(", ")}
-                </small>
-            )}
         </section>
     );
 }

@@ -6,20 +6,17 @@ import { ForecastBars, Lines } from "../components/PredictionCharts";
 import { RangePicker } from "../components/RequestsChart";
 import { count, counted, nodeName, percent, waitingTime } from "../domain/format";
 import { columnsOf } from "../domain/history";
-import { counters, metric, metricText, total } from "../domain/metrics";
+import { counters, metricText, total } from "../domain/metrics";
 import {
+    type Allowance,
     accountOf,
+    allowancesOf,
     CHARTED,
-    extraShare,
     forecastBins,
     gainsPerMinute,
     mostPrefetched,
     rateOf,
     savedShares,
-    type Warming,
-    type WarmPages,
-    warmingByOrigin,
-    warmPagesOf,
 } from "../domain/prediction";
 import { shortOrigin } from "../domain/routes";
 import { useEvents, useView } from "../store/hooks";
@@ -45,10 +42,10 @@ export function PredictScreen() {
         series.points.reduce((sum, { rates }) => sum + (rates?.[i] ?? 0), 0),
     );
     const metrics = state.nodes.map((each) => each.metrics);
-    const budgets = metrics.map((each) => metric(each, "predict.budget")).filter((b) => b !== null);
-    const budget = budgets.length === 0 ? null : Math.max(...budgets);
+    const states = metrics.map((each) => metricText(each, "predict", "prefetching"));
+    const isOff = states.includes("off") && !states.includes("on");
     const account = accountOf(metrics);
-    const warmPages = warmPagesOf(metrics);
+    const pages = total(metrics, "predict.pages") ?? 0;
     if (historyStepMs !== null) {
         return (
             <h1 className="panel state">
@@ -60,7 +57,7 @@ export function PredictScreen() {
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>
-            {warmPages === null ? null : <Warm pages={warmPages} />}
+            {pages === 0 ? null : <Warm pages={pages} warm={total(metrics, "predict.pages_warm")} />}
             <div className="saved">
                 <p className="figure" data-testid="saved">
                     {count(account?.waits ?? null)}{" "}
@@ -74,7 +71,7 @@ export function PredictScreen() {
                             sent in the background to spare visitors a wait.
                         </p>
                     )}
-                    {budget === 0 ? (
+                    {isOff ? (
                         <p>Prefetching is off. Turn it on with neuroctl predict on.</p>
                     ) : null}
                     {state.nodes.map(({ id, metrics }) => (
@@ -119,11 +116,8 @@ export function PredictScreen() {
                             />
                         )}
                     </Block>
-                    <Block
-                        title="Prefetch budget per origin"
-                        note="cacheable objects, except read-ahead"
-                    >
-                        <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
+                    <Block title="Time taken from each origin" note="during the last day">
+                        <Allowances allowances={allowancesOf(metrics)} />
                     </Block>
                     <Block title="Prefetched most often" note="chance of a visit">
                         <MostPrefetched />
@@ -134,24 +128,13 @@ export function PredictScreen() {
     );
 }
 
-function Warm({ pages }: { pages: WarmPages }) {
+function Warm({ pages, warm }: { pages: number; warm: number | null }) {
     return (
         <div className="saved" data-testid="warm-pages">
             <p className="figure">
-                {count(pages.warm)} <span>of {counted(pages.known, "page")} warm</span>
+                {count(warm)} <span>of {counted(pages, "page")} warm</span>
             </p>
-            <div>
-                <p>
-                    Visitors get a warm page without waiting for the application. Since the nodes
-                    started, keeping pages warm has cost {counted(pages.prefetches, "render")} and
-                    avoided {counted(pages.waitsAvoided, "wait")}.
-                </p>
-                <p>
-                    In all, the pages that can be kept warm took {counted(pages.renders, "render")}.
-                    Behind a plain ten-minute cache, they would have taken{" "}
-                    {count(pages.plainRenders)}.
-                </p>
-            </div>
+            <p>Visitors get a warm page without waiting for the application.</p>
         </div>
     );
 }
@@ -209,9 +192,7 @@ function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
     if (models.length === 0) {
         return (
             <p className="calm">
-                No forecast has been checked yet. GPT-2 makes one when an object that several
-                visitors have requested is about to expire, and the result is known one lifetime
-                later.
+                No forecast has been checked yet. GPT-2 makes one for each object that two visitors have requested, and the result is known one lifetime later.
             </p>
         );
     }
@@ -219,8 +200,7 @@ function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
         <>
             <ForecastBars bins={bins} />
             <p>
-                When an object expires, {[...new Set(models)].join(" or ")} forecasts the chance of
-                a visit within its next lifetime. The forecasts are grouped by that chance. If they
+                For each object, {[...new Set(models)].join(" or ")} forecasts the chance of a visit within one lifetime. The forecasts are grouped by that chance. If they
                 are accurate, the two bars of each group are equally high.
             </p>
         </>
@@ -237,26 +217,20 @@ function ModelProblem({ id, metrics }: { id: number; metrics: Metrics | null }) 
     );
 }
 
-function Budgets({ origins, budget }: { origins: [string, Warming][]; budget: number }) {
-    if (origins.length === 0)
-        return <p className="calm">No cacheable objects have been fetched yet.</p>;
+function Allowances({ allowances }: { allowances: readonly Allowance[] }) {
+    if (allowances.length === 0) return <p className="calm">Nothing has been refreshed yet.</p>;
     return (
-        <ul className="ahead budgets">
-            {origins.map(([origin, warming]) => {
-                const extra = Math.max(0, extraShare(warming) ?? 0);
-                return (
-                    <li key={origin}>
-                        <code>{shortOrigin(origin)}</code>
-                        <span className="soft">{waitingTime(warming.savedSeconds)} saved</span>
-                        <i>
-                            <i style={{ width: `${Math.min(1, extra / budget || 0) * 100}%` }} />
-                        </i>
-                        <b>
-                            {percent(extra, 0)} of {percent(budget, 0)}
-                        </b>
-                    </li>
-                );
-            })}
+        <ul className="ahead allowances">
+            {allowances.map(({ origin, spentSeconds, allowedSeconds }) => (
+                <li key={origin}>
+                    <code>{shortOrigin(origin)}</code>
+                    <span className="soft">{waitingTime(spentSeconds)}</span>
+                    <i>
+                        <i style={{ width: `${Math.min(1, spentSeconds / allowedSeconds || 0) * 100}%` }} />
+                    </i>
+                    <b>of {waitingTime(allowedSeconds)}</b>
+                </li>
+            ))}
         </ul>
     );
 }

@@ -49,21 +49,6 @@ public record EdgeObservers(
         }
 
         @Override
-        public void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {
-            barrier.run(() -> observer.forwarded(key, route, tookMillis, isCacheable));
-        }
-
-        @Override
-        public void transferred(String key, Route route, long bodyBytes) {
-            barrier.run(() -> observer.transferred(key, route, bodyBytes));
-        }
-
-        @Override
-        public void forwardedForPeer(String key) {
-            barrier.run(() -> observer.forwardedForPeer(key));
-        }
-
-        @Override
         public void purgedKeys(List<String> keys, long index) {
             barrier.run(() -> observer.purgedKeys(keys, index));
         }

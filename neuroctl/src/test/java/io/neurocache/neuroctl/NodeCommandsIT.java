@@ -573,23 +573,19 @@ class NodeCommandsIT {
 
     @Test
     void statusReportsPredictionSavings() {
-        String counters =
-                """
-                "waits":30,"waits_without":40,"wait_seconds":3,"wait_seconds_without":4.5,
-                "origin_requests":50,"origin_requests_without":40
-                """;
         String metrics =
                 """
-                {"storage":{"evictions":%d},"predict":{%s,"origins":{"shop":{%s}},"budget":0.25,
+                {"storage":{"evictions":%d},"predict":{"prefetching":"on",
+                "allowed_seconds":3600,"spent_seconds":{"shop":90},
                 "model":"rate","model_problem":"no library","policy":"ppo",
-                "waits_avoided":{"refresh":11,"stale":5},"waits_caused":{"refresh":1},
+                "waits_avoided":{"refresh":10,"stale":5},
                 "spent":{"refresh":20,"stale":4},"received":100,"received_for_visitors":70,
                 "received_for_polls":2,
                 "forecasts_checked":{"0-20":0,"20-40":10},"forecasts_expected":{"20-40":2.5},
                 "forecasts_visited":{"20-40":3},"policy_updates":7,
                 "policy_hit_ratio":0.861,"policy_hit_ratio_lru":0.8}}
                 """;
-        pages.put("/metrics.json", metrics.formatted(0, counters, counters));
+        pages.put("/metrics.json", metrics.formatted(0));
         assertEquals(0, run("predict", "status"), err::toString);
         assertEquals(
                 """
@@ -606,19 +602,19 @@ class NodeCommandsIT {
                 CHANCE%  CHECKED  FORECAST%  VISITED%
                 20-40    10       25         30
 
-                The prefetch budget, which leaves out read-ahead and uncacheable objects:
-                ORIGIN  SAVED  WAITS  WITHOUT  REQUESTS  WITHOUT  EXTRA%
-                shop    1.5 s  30     40       50        40       25
+                The time that refreshes have taken during the last day, in minutes:
+                ORIGIN  SPENT  ALLOWED
+                shop    1.5    60.0
 
-                NODE  BUDGET%  MODELS  EVICTION  HIT%  LRU_HIT%  UPDATES
-                n1    25       rate    ppo       -     -         7
+                NODE  PREFETCHING  MODELS  EVICTION  HIT%  LRU_HIT%  UPDATES
+                n1    on           rate    ppo       -     -         7
                 n1: no library
                 """,
                 out.toString(UTF_8));
-        pages.put("/metrics.json", metrics.formatted(1, counters, counters));
+        pages.put("/metrics.json", metrics.formatted(1));
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("ppo       86.1  80.0");
-        pages.put("/metrics.json", "{\"predict\":{\"budget\":0}}");
+        pages.put("/metrics.json", "{\"predict\":{\"prefetching\":\"off\"}}");
         assertEquals(0, run("predict", "status", "--json"));
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("neuroctl predict on");
@@ -628,18 +624,9 @@ class NodeCommandsIT {
     void predictionStatusBeginsWithTheWarmPages() {
         pages.put(
                 "/metrics.json",
-                """
-                {"predict":{"budget":0.25,"pages":480,"pages_warm":390,"page_waits_avoided":120,
-                "page_prefetches":2100,"page_renders":4000,"page_renders_plain":4050}}
-                """);
+                "{\"predict\":{\"prefetching\":\"on\",\"pages\":480,\"pages_warm\":390}}");
         assertEquals(0, run("predict", "status"), err::toString);
-        assertThat(out.toString(UTF_8))
-                .startsWith(
-                        """
-                        Warm pages, and their renders beside those of a ten-minute cache:
-                        WARM  KNOWN  WAITS_AVOIDED  PREFETCHES  RENDERS  TEN_MINUTES
-                        390   480    120            2100        4000     4050
-                        """);
+        assertThat(out.toString(UTF_8)).startsWith("Warm pages: 390 of 480\n");
     }
 
     @Test

@@ -366,7 +366,7 @@ final class Node implements AutoCloseable {
     void publish(Origins origins, ServerCertificate certificate) {
         operators.replaceOrigins(origins);
         metrics.health().activated(origins.text());
-        requests.purgedMany();
+        requests.purged();
         events.configure(origins);
         applications.activated(origins);
         membership.announce(

@@ -40,9 +40,9 @@ import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.monitoring.metrics.ProcessStatus;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
-import io.neurocache.neurod.prediction.PageFile;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
+import io.neurocache.neurod.prediction.WarmerFile;
 import io.neurocache.neurod.prediction.eviction.EvictionManager;
 import io.neurocache.neurod.prediction.models.Models;
 import io.neurocache.raft.store.StorageException;
@@ -275,7 +275,7 @@ final class Startup {
                         edge,
                         (index, purge, found) -> {
                             tokens.purged(purge);
-                            observers.run(() -> recorders.requests().purged(purge));
+                            observers.run(() -> recorders.requests().purged());
                             observers.run(() -> recorders.events().purged(index, purge, found));
                         });
         try {
@@ -338,9 +338,9 @@ final class Startup {
         open.add("models", models::close);
         var service =
                 new PredictionService(
-                        settings.prefetchBudget(),
+                        settings.prefetchTime(),
                         models,
-                        new PageFile(data.path().resolve("warm-pages"), InstantSource.system()),
+                        new WarmerFile(data.path().resolve("warm-pages"), InstantSource.system()),
                         edge,
                         recorders.requests(),
                         foundation.raft(),

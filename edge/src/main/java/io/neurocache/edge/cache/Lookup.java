@@ -422,13 +422,8 @@ final class Lookup {
         if (detail.equals(LEASE_LOST)) {
             counters.servedUnleased.increment();
         }
-        if (action == Action.SERVE) {
-            counters.mechanisms.hit(key);
-            return;
-        }
-        counters.mechanisms.cancel(key);
-        if (action == Action.SERVE_AND_REVALIDATE) {
-            counters.mechanisms.avoided(Mechanism.STALE, 1);
+        if (!counters.mechanisms.hit(key) && action == Action.SERVE_AND_REVALIDATE) {
+            counters.mechanisms.avoided(Mechanism.STALE);
         }
     }
 

@@ -525,7 +525,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     private SelectedVariant variant() {
         return filledVary == null
                 ? stored.storedVariant(request)
-                : stored.variant(request, filledVary);
+                : StoredResponses.variant(filledVary);
     }
 
     @Override

@@ -49,6 +49,14 @@ public interface OriginClient {
     }
 
     /**
+     * Returns whether a request to a group would get a slot under {@code max-requests} at once, and
+     * would leave another one free if the limit allows several.
+     */
+    default boolean hasSpareSlot(OriginGroup group) {
+        return true;
+    }
+
+    /**
      * Returns true if the caller should send a request to find out whether a failing group has
      * recovered. Only one caller at a time gets permission, and the interval between retries grows
      * as the outage continues.

@@ -73,7 +73,7 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
     private static String userAgent(Purpose purpose) {
         return switch (purpose) {
             case REPLACEMENT, REVALIDATION, SLICE, POLL, RECOGNITION -> USER_AGENT;
-            case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> USER_AGENT;
+            case PREFETCH, REFRESH, READ_AHEAD -> USER_AGENT;
             case CHECK -> BROWSER_USER_AGENT;
             case BUILD_CHECK -> "NeuroCache build check";
             case HEALTH -> "NeuroCache health check";

@@ -18,12 +18,8 @@ public enum Purpose {
 
     /** The node fetches a response for an operator, or copies it from a peer. */
     PREFETCH,
-    /** The node fetches a response that is about to expire. */
+    /** The node fetches a response that is about to expire, or that has been purged. */
     REFRESH,
-    /** The node fetches an expired file of a page that a visitor has just requested. */
-    PAGE_FILES,
-    /** The node fetches a popular response that has been purged. */
-    REFILL,
     /** The node fetches one of the next URLs of a numbered sequence. */
     READ_AHEAD,
     /** The node fetches a part of a large response, or asks whether that response has changed. */
@@ -53,8 +49,6 @@ public enum Purpose {
     public static Optional<Purpose> of(Mechanism mechanism) {
         return switch (mechanism) {
             case REFRESH -> Optional.of(REFRESH);
-            case PAGE_FILES -> Optional.of(PAGE_FILES);
-            case REFILL -> Optional.of(REFILL);
 
             case STALE -> Optional.of(REVALIDATION);
             case READ_AHEAD -> Optional.of(READ_AHEAD);
@@ -65,7 +59,7 @@ public enum Purpose {
     /** Returns whether the response is fetched before any visitor has requested it. */
     public boolean isPrefetch() {
         return switch (this) {
-            case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> true;
+            case PREFETCH, REFRESH, READ_AHEAD -> true;
             default -> false;
         };
     }
@@ -84,7 +78,7 @@ public enum Purpose {
     public Limit limit() {
         return switch (this) {
             case VISITOR, REPLACEMENT, REVALIDATION, SLICE, BUILD_CHECK, POLL -> Limit.COUNTS;
-            case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> Limit.COUNTS;
+            case PREFETCH, REFRESH, READ_AHEAD -> Limit.COUNTS;
             case CHECK, RECOGNITION -> Limit.YIELDS;
             case HEALTH -> Limit.EXEMPT;
         };

@@ -21,7 +21,6 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
-import io.neurocache.edge.testing.Unobserved;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -95,8 +94,7 @@ class CorruptBodiesIT {
                 new Routes(List.of(rule)),
                 Limits.DEFAULTS,
                 16 << 20,
-                LocalCatalog::new,
-                Unobserved.CACHE);
+                LocalCatalog::new);
     }
 
     @AfterEach

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.client.PeerTransport;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -20,7 +21,6 @@ import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -31,7 +31,6 @@ import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
-import io.neurocache.edge.testing.Unobserved;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -97,8 +96,7 @@ class PeersIT {
                             new Routes(List.of(route(origin))),
                             Limits.DEFAULTS,
                             EdgeRig.SLAB_BYTES,
-                            cluster -> directory.of(self, cluster),
-                            Unobserved.CACHE));
+                            cluster -> directory.of(self, cluster)));
             peers.add(new PeerSet.Peer(member, edge(member).peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member = 1; member <= EDGES; member++) {
@@ -771,14 +769,16 @@ class PeersIT {
             List<CompletableFuture<CacheRefresher.Result>> results = new ArrayList<>();
             for (EdgeRig rig : rigs) {
                 Await.until(
-                        () -> rig.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
+                        () ->
+                                rig.edge().refresher().inspect(key, "").state()
+                                        == CacheRefresher.State.FRESH,
                         () -> "not stored");
             }
             for (EdgeRig rig : rigs) {
                 results.add(new CompletableFuture<>());
                 rig.edge()
                         .refresher()
-                        .refresh(key, 0, Mechanism.REFRESH, results.getLast()::complete);
+                        .refresh(key, "", Purpose.REFRESH, results.getLast()::complete);
             }
             int charged = 0;
             for (CompletableFuture<CacheRefresher.Result> result : results) {
@@ -805,8 +805,8 @@ class PeersIT {
                         .refresher()
                         .refresh(
                                 "http://host.example/site/a",
-                                0,
-                                Mechanism.REFRESH,
+                                "",
+                                Purpose.REFRESH,
                                 result::complete);
                 assertEquals(Outcome.MISS, result.get(1, TimeUnit.MINUTES).source());
             }
@@ -821,7 +821,9 @@ class PeersIT {
         EdgeRig empty = edge(other(fetcher(key)));
         holder.get("/cache/" + key);
         Await.until(
-                () -> holder.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
+                () ->
+                        holder.edge().refresher().inspect(key, "").state()
+                                == CacheRefresher.State.FRESH,
                 () -> "not stored");
 
         for (String each : List.of("no route", "site/unknown", key)) {
@@ -832,7 +834,9 @@ class PeersIT {
             assertEquals(each.equals(key), done.get(1, TimeUnit.MINUTES) == Outcome.PEER);
         }
         Await.until(
-                () -> empty.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
+                () ->
+                        empty.edge().refresher().inspect(key, "").state()
+                                == CacheRefresher.State.FRESH,
                 () -> "not copied");
         assertEquals(1, origin.requests().size());
     }

@@ -20,11 +20,9 @@ import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Listener;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.tls.ChallengeSource;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.testing.Await;
@@ -49,9 +47,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -88,7 +84,6 @@ class ShieldIT {
 
     private final List<EdgeRig> rigs = new ArrayList<>();
     private final SharedCatalog catalog = new SharedCatalog();
-    private final Queue<String> reports = new ConcurrentLinkedQueue<>();
     private FakeOrigin origin;
     private EdgeRig front;
     private EdgeRig shield;
@@ -103,37 +98,6 @@ class ShieldIT {
     private volatile boolean hasAllowList;
     private volatile Instant slowUntil = Instant.MIN;
     private volatile String validator = "ETag: \"e\"\r\n";
-
-    /**
-     * Records which nodes report an origin request for /p, because such requests earn prefetch
-     * budget.
-     */
-    private final class Reports implements CacheObserver {
-        private final int member;
-
-        Reports(int member) {
-            this.member = member;
-        }
-
-        @Override
-        public void stored(String key, int id, FillInfo how) {}
-
-        @Override
-        public void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {
-            add(key, "n" + member);
-        }
-
-        @Override
-        public void forwardedForPeer(String key) {
-            add(key, "through n" + member);
-        }
-
-        private void add(String key, String report) {
-            if (key.endsWith("/p")) {
-                reports.add(report);
-            }
-        }
-    }
 
     private void start() throws IOException {
         origin = FakeOrigin.start(FakeOrigin.each(this::respond));
@@ -152,8 +116,7 @@ class ShieldIT {
                             routes,
                             limits,
                             EdgeRig.SLAB_BYTES,
-                            cluster -> catalog.of(member, cluster),
-                            new Reports(member)));
+                            cluster -> catalog.of(member, cluster)));
             peers.add(new Peer(id, rigs.getLast().peerAddress(), PLACES.get(id - 1)));
         }
         for (Peer self : peers) {
@@ -193,7 +156,7 @@ class ShieldIT {
     void onlyTheShieldFetchesFromTheOriginAndSoKeepsPagesWarm() throws IOException {
         start();
         assertThat(rigs)
-                .map(rig -> rig.edge().refresher().fetchesFromOrigin("http://a/p"))
+                .map(rig -> rig.edge().refresher().fetchesFromOrigin("http://a/p", ""))
                 .containsExactly(false, false, true);
     }
 
@@ -328,18 +291,7 @@ class ShieldIT {
     }
 
     @Test
-    void theVisitorsEdgeReportsTheRequestToTheOrigin() throws Exception {
-        start();
-        storeOnEveryEdge();
-        assertEquals(List.of("through n3", "through n2", "n1"), List.copyOf(reports));
-        expire();
-        reports.clear();
-        front.ask("GET", "a", "/p");
-        assertEquals(List.of("through n3", "through n2", "n1"), List.copyOf(reports));
-    }
-
-    @Test
-    void collapsedEdgeDoesNotReportAnOriginFetch() throws Exception {
+    void anEdgeSharesTheRunningFetchOfTheShield() throws Exception {
         start();
         slowUntil = Instant.MAX;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -354,7 +306,7 @@ class ShieldIT {
             assertGets("stored", "v1", first.get());
             assertGets("detail=peer-2", "v1", second.get());
         }
-        assertEquals(List.of("n3"), List.copyOf(reports));
+        assertEquals(1, fetches().size());
     }
 
     @Test

@@ -139,8 +139,7 @@ public final class EdgeRig implements AutoCloseable {
             Routes routes,
             Limits limits,
             long slabBytes,
-            Function<Cluster, ObjectCatalog> directoryOf,
-            CacheObserver observer)
+            Function<Cluster, ObjectCatalog> directoryOf)
             throws IOException {
         return start(
                 folder,
@@ -150,7 +149,7 @@ public final class EdgeRig implements AutoCloseable {
                 edge -> new FakeCluster(edge::apply),
                 directoryOf,
                 LruPolicy::new,
-                observer,
+                Unobserved.CACHE,
                 OriginOptions.defaults(),
                 transport);
     }

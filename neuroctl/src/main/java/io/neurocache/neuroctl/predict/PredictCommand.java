@@ -21,7 +21,7 @@ public sealed interface PredictCommand extends Action {
     /** The {@code predict on} command, which enables prefetching on all nodes. */
     @Command(
             name = "predict on",
-            header = "Enable prefetching on all nodes, even if their --prefetch-budget is 0.",
+            header = "Enable prefetching on all nodes, even if their --prefetch-time is 0.",
             footer = "neuroctl predict on")
     final class On implements PredictCommand {
         @Override

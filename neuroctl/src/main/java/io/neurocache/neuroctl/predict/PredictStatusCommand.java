@@ -28,101 +28,31 @@ import picocli.CommandLine.Command;
         footer = {"neuroctl predict status", "neuroctl predict status --json"})
 public final class PredictStatusCommand implements Action {
 
-    /**
-     * Counts how often clients have waited and how many requests the origins have received since
-     * the nodes started, along with estimates of both numbers without prefetching.
-     */
-    private static final class Warming {
-        @JsonProperty double savedSeconds;
-        @JsonProperty long waits;
-        @JsonProperty long waitsWithout;
-        @JsonProperty long originRequests;
-        @JsonProperty long originRequestsWithout;
-
-        void add(JsonNode counters) {
-            savedSeconds += counters.path("wait_seconds_without").asDouble();
-            savedSeconds -= counters.path("wait_seconds").asDouble();
-            waits += counters.path("waits").asLong();
-            waitsWithout += counters.path("waits_without").asLong();
-            originRequests += counters.path("origin_requests").asLong();
-            originRequestsWithout += counters.path("origin_requests_without").asLong();
-        }
-
-        List<?> row(String origin) {
-            double extra =
-                    (double) (originRequests - originRequestsWithout)
-                            / Math.max(1, originRequestsWithout);
-            return List.of(
-                    origin,
-                    Output.number("%.1f s", savedSeconds),
-                    waits,
-                    waitsWithout,
-                    originRequests,
-                    originRequestsWithout,
-                    Output.number("%.0f", 100 * extra));
-        }
-    }
-
-    /** The pages that are kept warm, and the renders that this costs. */
-    private static final class WarmPages {
-        @JsonProperty long known;
-        @JsonProperty long warm;
-        @JsonProperty long waitsAvoided;
-        @JsonProperty long prefetches;
-        @JsonProperty long renders;
-        @JsonProperty long plainRenders;
-
-        void add(JsonNode predict) {
-            known += predict.path("pages").asLong();
-            warm += predict.path("pages_warm").asLong();
-            waitsAvoided += predict.path("page_waits_avoided").asLong();
-            prefetches += predict.path("page_prefetches").asLong();
-            renders += predict.path("page_renders").asLong();
-            plainRenders += predict.path("page_renders_plain").asLong();
-        }
-
-        void print(Output out) throws IOException {
-            if (known > 0) {
-                out.line("Warm pages, and their renders beside those of a ten-minute cache:");
-                out.table(
-                        "WARM,KNOWN,WAITS_AVOIDED,PREFETCHES,RENDERS,TEN_MINUTES",
-                        List.of(
-                                List.of(
-                                        warm,
-                                        known,
-                                        waitsAvoided,
-                                        prefetches,
-                                        renders,
-                                        plainRenders)),
-                        row -> row);
-                out.line("");
-            }
-        }
-    }
-
     /** The sums over all nodes, since each of them started. */
     private static final class Totals {
         @JsonProperty final Map<String, Gain> mechanisms = new LinkedHashMap<>();
         @JsonProperty final Map<String, Checked> forecasts = new LinkedHashMap<>();
-        @JsonProperty final WarmPages pages = new WarmPages();
+        @JsonProperty long pages;
+        @JsonProperty long warmPages;
         @JsonProperty long received;
         @JsonProperty long receivedForVisitors;
         @JsonProperty long receivedForPolls;
         @JsonProperty long copiedBytes;
 
         void add(JsonNode predict) {
-            pages.add(predict);
+            pages += predict.path("pages").asLong();
+            warmPages += predict.path("pages_warm").asLong();
             received += predict.path("received").asLong();
             receivedForVisitors += predict.path("received_for_visitors").asLong();
             receivedForPolls += predict.path("received_for_polls").asLong();
             copiedBytes += predict.path("copied_bytes").asLong();
             for (var each : predict.path("waits_avoided").properties()) {
                 String name = each.getKey();
-                long waits =
-                        each.getValue().asLong() - predict.path("waits_caused").path(name).asLong();
                 mechanisms.merge(
                         name,
-                        new Gain(waits, predict.path("spent").path(name).asLong()),
+                        new Gain(
+                                each.getValue().asLong(),
+                                predict.path("spent").path(name).asLong()),
                         Gain::plus);
             }
             for (var each : predict.path("forecasts_checked").properties()) {
@@ -150,7 +80,7 @@ public final class PredictStatusCommand implements Action {
         }
     }
 
-    /** The waits that a mechanism has avoided, less those that it has caused, and its requests. */
+    /** The waits that a mechanism has avoided, and its requests. */
     private record Gain(long waitsAvoided, long originRequests) {
         Gain plus(Gain other) {
             return new Gain(
@@ -185,7 +115,7 @@ public final class PredictStatusCommand implements Action {
      */
     private record Node(
             String node,
-            double budget,
+            boolean prefetching,
             String model,
             String modelProblem,
             String eviction,
@@ -197,7 +127,7 @@ public final class PredictStatusCommand implements Action {
             boolean hasEvicted = Json.number(metrics, "/storage/evictions") > 0;
             return new Node(
                     node,
-                    Json.number(predict, "/budget"),
+                    predict.path("prefetching").asText().equals("on"),
                     predict.path("model").asText(""),
                     predict.path("model_problem").asText(""),
                     predict.path("policy").asText(""),
@@ -209,7 +139,7 @@ public final class PredictStatusCommand implements Action {
         List<?> row() {
             return List.of(
                     node,
-                    Output.number("%.0f", 100 * budget),
+                    prefetching ? "on" : "off",
                     model,
                     eviction,
                     Output.number("%.1f", 100 * hitRatio),
@@ -221,7 +151,8 @@ public final class PredictStatusCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
         Totals total = new Totals();
-        Map<String, Warming> origins = new TreeMap<>();
+        Map<String, Double> spent = new TreeMap<>();
+        double allowed = 0;
         List<Node> nodes = new ArrayList<>();
         for (Reply.Member member : io.client().members()) {
             String name = "n" + member.id();
@@ -229,8 +160,9 @@ public final class PredictStatusCommand implements Action {
                 JsonNode metrics = EdgeClient.of(member, io).metrics();
                 nodes.add(Node.of(name, metrics));
                 total.add(metrics.path("predict"));
-                for (var each : metrics.at("/predict/origins").properties()) {
-                    origins.computeIfAbsent(each.getKey(), _ -> new Warming()).add(each.getValue());
+                allowed += metrics.at("/predict/allowed_seconds").asDouble();
+                for (var each : metrics.at("/predict/spent_seconds").properties()) {
+                    spent.merge(each.getKey(), each.getValue().asDouble(), Double::sum);
                 }
             } catch (CommandException e) {
                 if (e.exitCode() != ExitCode.TRY_LATER) {
@@ -245,21 +177,33 @@ public final class PredictStatusCommand implements Action {
                     "run neuroctl status to see the state of each node");
         }
         if (io.format().isObject()) {
-            io.object(new Status(total, origins, nodes));
+            io.object(new Status(total, allowed, spent, nodes));
         } else {
-            print(new Status(total, origins, nodes), io.out());
+            print(new Status(total, allowed, spent, nodes), io.out());
         }
     }
 
-    /** The complete report, with results for the cluster, each origin and each node. */
-    private record Status(Totals total, Map<String, Warming> origins, List<Node> nodes) {}
+    /**
+     * The complete report.
+     *
+     * @param allowedSeconds the time that refreshes may take from each origin in a day
+     * @param spentSeconds the time that they have taken from each origin during the last day
+     */
+    private record Status(
+            Totals total,
+            double allowedSeconds,
+            Map<String, Double> spentSeconds,
+            List<Node> nodes) {}
 
     private static void print(Status status, Output out) throws IOException {
-        if (status.nodes().stream().allMatch(node -> node.budget() == 0)) {
+        if (status.nodes().stream().noneMatch(Node::prefetching)) {
             out.line("Prefetching is off. Turn it on with neuroctl predict on.");
         }
         Totals total = status.total();
-        total.pages.print(out);
+        if (total.pages > 0) {
+            out.line("Warm pages: " + total.warmPages + " of " + total.pages);
+            out.line("");
+        }
         out.line("Since the nodes started:");
         out.table("MECHANISM,WAITS_AVOIDED,ORIGIN_REQUESTS", total.rows(), row -> row);
         if (total.copiedBytes > 0) {
@@ -276,16 +220,22 @@ public final class PredictStatusCommand implements Action {
                     "CHANCE%,CHECKED,FORECAST%,VISITED%",
                     forecasts, each -> each.getValue().row(each.getKey()));
         }
-        if (!status.origins().isEmpty()) {
+        if (!status.spentSeconds().isEmpty()) {
             out.line("");
-            out.line("The prefetch budget, which leaves out read-ahead and uncacheable objects:");
+            out.line("The time that refreshes have taken during the last day, in minutes:");
             out.table(
-                    "ORIGIN,SAVED,WAITS,WITHOUT,REQUESTS,WITHOUT,EXTRA%",
-                    List.copyOf(status.origins().entrySet()),
-                    each -> each.getValue().row(each.getKey()));
+                    "ORIGIN,SPENT,ALLOWED",
+                    List.copyOf(status.spentSeconds().entrySet()),
+                    each ->
+                            List.of(
+                                    each.getKey(),
+                                    Output.number("%.1f", each.getValue() / 60),
+                                    Output.number("%.1f", status.allowedSeconds() / 60)));
         }
         out.line("");
-        out.table("NODE,BUDGET%,MODELS,EVICTION,HIT%,LRU_HIT%,UPDATES", status.nodes(), Node::row);
+        out.table(
+                "NODE,PREFETCHING,MODELS,EVICTION,HIT%,LRU_HIT%,UPDATES",
+                status.nodes(), Node::row);
         for (Node node : status.nodes()) {
             if (!node.modelProblem().isEmpty()) {
                 out.line(node.node() + ": " + node.modelProblem());

@@ -360,9 +360,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         return name.isEmpty() ? "" : " (" + name + ")";
     }
 
-    /**
-     * Under a preset, default-ttl does not extend to responses that the preset leaves out.
-     */
+    /** Under a preset, default-ttl does not extend to responses that the preset leaves out. */
     private static Change addLifetime(@Nullable Preset preset) {
         String how =
                 preset == null

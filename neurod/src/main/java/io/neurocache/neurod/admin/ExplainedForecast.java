@@ -1,9 +1,7 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.http.UrlText;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.Warmer;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -15,7 +13,6 @@ record ExplainedForecast(
         double chance,
         double minChance,
         String decision,
-        List<String> files,
         String text,
         String decisionText) {
     static ExplainedForecast of(Forecast forecast) {
@@ -24,7 +21,6 @@ record ExplainedForecast(
                 forecast.chance(),
                 Warmer.MIN_CHANCE,
                 Diagnosis.label(forecast.decision()),
-                forecast.files().stream().map(UrlText::of).toList(),
                 text(forecast),
                 decisionText(forecast));
     }
@@ -52,27 +48,16 @@ record ExplainedForecast(
             case KEPT_WARM ->
                     "The page is kept warm: it is refreshed before it becomes too old, and after an"
                             + " edit.";
-            case NO_SAVINGS ->
-                    "Not refreshed: the renders that the node has saved go to pages that people are"
-                            + " more likely to visit.";
+            case NO_ALLOWANCE ->
+                    "Not refreshed: what is left of the origin's daily allowance (--prefetch-time)"
+                            + " is reserved for URLs that are more likely to be visited.";
             case UNLIKELY -> "Not refreshed: that chance is below " + minimum + ".";
-            case UNPROVEN ->
-                    "Not refreshed: that chance reaches "
-                            + minimum
-                            + ", but too few forecasts for this origin have come true so far.";
-            case NO_BUDGET ->
-                    "Not refreshed: the prefetch budget for the object's origin is used up.";
             case ONE_CLIENT -> "Not refreshed: only one client has requested the object.";
-            case UNUSED -> "Not refreshed: the object's last few refreshes went unused.";
             case NOT_CACHEABLE ->
-                    forecast.lifetimeSeconds() > 0
-                            ? "Not refreshed: the object's lifetime is too short."
-                            : "Not refreshed: the object cannot be prefetched, or its last refresh"
-                                    + " failed.";
+                    "Not refreshed: the object cannot be prefetched, or its last refreshes failed.";
             case FORBIDDEN ->
-                    "Not refreshed: the route does not allow prefetching, the origin is failing, or"
-                            + " the node is busy.";
-
+                    "Not refreshed: the route does not allow prefetching, or the origin is"
+                            + " failing.";
             case OFF -> "Not refreshed: prefetching is off.";
         };
     }

@@ -229,10 +229,6 @@ record Explanation(
         if (forecast != null) {
             lines.addAll(wrapped(forecast.text()));
             lines.addAll(wrapped(forecast.decisionText()));
-            if (!forecast.files().isEmpty()) {
-                lines.add("Requesting this page also prefetches these files if they are stale:");
-                forecast.files().forEach(file -> lines.add(INDENT + file));
-            }
             lines.add("");
         }
         lines.addAll(wrapped(change.text()));

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -10,7 +11,6 @@ import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.cluster.recognition.Applications;
@@ -67,8 +67,8 @@ public record Greeting(
             edge.refresher()
                     .refresh(
                             site.url(),
-                            SelectedVariant.NONE.id(),
-                            /* mechanism= */ null,
+                            /* variant= */ "",
+                            Purpose.PREFETCH,
                             result ->
                                     Thread.startVirtualThread(() ->
                                             printHome(site.url(), sites.size(), result.source())));

@@ -2,7 +2,6 @@ package io.neurocache.neurod.prediction;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.exchange.Outcome;
 import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
@@ -39,37 +38,14 @@ final class EventRing {
     enum Kind {
         /** A client's request has missed the cache and has to wait. */
         MISSED,
-        /**
-         * The response has started for a request that was previously reported as {@link #MISSED}.
-         */
-        SERVED_MISS,
-        /** The response has started for a request that did not miss the cache. */
+        /** The response to a client's request has started. */
         SERVED,
-        /**
-         * A peer has been sent a page for one of its clients, on a route that keeps pages for
-         * hours.
-         */
+        /** The response to a request that a peer has passed on for its client has started. */
         SERVED_TO_PEER,
         /** The origin has responded to a client's request with a server error. */
         FAILED,
-        /** The edge has sent the origin a request other than a prefetch. */
-        FORWARDED,
-        /** The body of a cacheable response to a {@link #FORWARDED} request has ended. */
-        TRANSFERRED,
-
-        /**
-         * The edge has sent the origin a request on behalf of a peer's client. Only the key is set.
-         */
-        FORWARDED_FOR_PEER,
-        /**
-         * A hit was not selected for the sample and is merely counted. Only the key and the outcome
-         * are set.
-         */
-        COUNTED,
-        /** A peer has refreshed an object through this edge. Only the key is set. */
-        REFRESHED_BY_PEER,
-        /** The event's key has been purged. */
-        PURGED
+        /** A hit was not selected for the sample. Only the key is set. */
+        COUNTED
     }
 
     /**
@@ -91,24 +67,16 @@ final class EventRing {
         boolean isForCrawler;
 
         boolean hasReferrer;
-        Outcome outcome = Outcome.HIT;
-        boolean isCacheable;
+        boolean isHit;
+        boolean isHtml;
         long freshMillis;
         long lifetimeMillis;
-        long staleMillis;
-        boolean isPresetPage;
-        long variant;
-        long waitedNanos;
-        long bodyBytes;
+        String variant = "";
 
         /** Whether this is one of the first few events in its batch, counted across all rings. */
         boolean isEarly;
 
         volatile long sequence;
-
-        boolean isHit() {
-            return outcome == Outcome.HIT || outcome == Outcome.STALE;
-        }
 
         private Event(long sequence) {
             this.sequence = sequence;

@@ -36,17 +36,13 @@ final class KeyTimes {
                 slot(key), (long) key.hashCode() << Integer.SIZE | Integer.toUnsignedLong(time));
     }
 
-    /**
-     * Returns 1 if the key's deadline is in the future, -1 if it has been reached, or 0 if the key
-     * has no deadline.
-     */
-    int compare(String key, long nowNanos) {
+    /** Returns whether the key has a deadline that is still in the future. */
+    boolean isAhead(String key, long nowNanos) {
         AtomicLongArray table = slots;
         long slot = table == null ? 0 : table.getOpaque(slot(key));
-        if (slot == 0 || (int) (slot >>> Integer.SIZE) != key.hashCode()) {
-            return 0;
-        }
-        return (int) slot - (int) (nowNanos >> SHIFT) > 0 ? 1 : -1;
+        return slot != 0
+                && (int) (slot >>> Integer.SIZE) == key.hashCode()
+                && (int) slot - (int) (nowNanos >> SHIFT) > 0;
     }
 
     private static int slot(String key) {

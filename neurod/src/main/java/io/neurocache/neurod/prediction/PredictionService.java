@@ -7,13 +7,12 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.neurod.cluster.ClusterStore;
-import io.neurocache.neurod.common.config.PrefetchBudget;
+import io.neurocache.neurod.common.config.PrefetchTime;
 import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.warm.Forecast;
-import io.neurocache.predict.warm.OriginStats;
-import io.neurocache.predict.warm.PageStats;
 import io.neurocache.predict.warm.Warmer;
+import io.neurocache.predict.warm.WarmerStats;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,36 +30,30 @@ import org.slf4j.LoggerFactory;
  * Runs the prediction thread, which learns from client requests and prefetches objects to keep the
  * cache warm. While there is traffic, the thread processes events in batches four times a second.
  * When there is no traffic, it sleeps until the next tracked object is about to expire. Its data
- * structures are not allocated until the first request arrives.
+ * structures are not allocated until the first request arrives, unless an earlier run has saved
+ * them.
  */
 public final class PredictionService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PredictionService.class);
 
     private static final long BATCH_NANOS = (long) (Warmer.MAX_DELAY_SECONDS * 1e9);
 
-    /**
-     * The shorter interval between batches that applies while prefetches are queued behind running
-     * prefetches.
-     */
-    private static final long BACKLOG_NANOS = 20_000_000;
-
     private static final int MAX_TASKS = 64;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final PrefetchBudget configured;
+    private final PrefetchTime configured;
     private final Forecaster forecaster;
-    private final PageFile pageFile;
+    private final WarmerFile file;
     private final EdgeCore edge;
     private final RingObserver requests;
     private final ClusterAccess cluster;
     private final PredictionListener listener;
-    private final Queue<Consumer<EdgeWarmer>> tasks = new ArrayBlockingQueue<>(MAX_TASKS);
+    private final Queue<Consumer<WarmerAdapter>> tasks = new ArrayBlockingQueue<>(MAX_TASKS);
     private final Thread thread;
 
-    private volatile PrefetchBudget budget;
-    private volatile List<OriginStats> stats = List.of();
-    private volatile PageStats pages = PageStats.NONE;
+    private volatile PrefetchTime allowance;
+    private volatile WarmerStats stats = WarmerStats.NONE;
     private volatile List<Calibration.Bin> calibration = List.of();
     private volatile boolean isClosed;
     private final AtomicLong failures = new AtomicLong();
@@ -68,7 +61,7 @@ public final class PredictionService implements AutoCloseable {
             new Heartbeat("predict", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 45);
 
     // These fields are accessed only by the prediction thread.
-    private @Nullable EdgeWarmer warmer;
+    private @Nullable WarmerAdapter warmer;
 
     /**
      * Starts the prediction thread. The caller must close this service before closing the edge.
@@ -77,17 +70,17 @@ public final class PredictionService implements AutoCloseable {
      *     thread
      */
     public PredictionService(
-            PrefetchBudget budget,
+            PrefetchTime allowance,
             Forecaster forecaster,
-            PageFile pageFile,
+            WarmerFile file,
             EdgeCore edge,
             RingObserver requests,
             ClusterAccess cluster,
             PredictionListener listener) {
-        this.configured = budget;
-        this.budget = budget;
+        this.configured = allowance;
+        this.allowance = allowance;
         this.forecaster = forecaster;
-        this.pageFile = pageFile;
+        this.file = file;
         this.edge = edge;
         edge.setReadAheadEnabled(isPrefetching());
         this.requests = requests;
@@ -96,6 +89,10 @@ public final class PredictionService implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("predict").unstarted(this::run);
 
         requests.setConsumer(thread);
+        if (file.exists()) {
+            // The saved pages are kept warm even if nobody visits after a restart.
+            requests.activate();
+        }
         thread.start();
     }
 
@@ -125,14 +122,13 @@ public final class PredictionService implements AutoCloseable {
             return;
         }
         heartbeat.beat();
-        EdgeWarmer current =
+        WarmerAdapter current =
                 warmer == null
-                        ? new EdgeWarmer(edge, requests, forecaster, pageFile, listener)
+                        ? new WarmerAdapter(edge, requests, forecaster, file, listener)
                         : warmer;
         warmer = current;
-        boolean isActive = current.runOnce(budget.share());
+        boolean isActive = current.runOnce(allowance.daily());
         stats = current.stats();
-        pages = current.pageStats();
         calibration = current.calibration();
 
         for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
@@ -140,8 +136,7 @@ public final class PredictionService implements AutoCloseable {
         }
         heartbeat.rest();
         if (isActive) {
-            long batchNanos = current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS;
-            requests.pause(Math.clamp(current.nanosToNextPage(), 0, batchNanos));
+            requests.pause(Math.min(current.nanosToTimer(), BATCH_NANOS));
         } else {
             requests.sleep(current.nanosToTimer());
         }
@@ -180,27 +175,25 @@ public final class PredictionService implements AutoCloseable {
     }
 
     private void switchPrefetching(Content state) {
-        PrefetchBudget next = configured.switched(ClusterStore.text(state));
-        if (!next.equals(budget)) {
-            budget = next;
+        PrefetchTime next = configured.switched(ClusterStore.text(state));
+        if (!next.equals(allowance)) {
+            allowance = next;
             edge.setReadAheadEnabled(isPrefetching());
-            LOG.info(
-                    "an operator turned prefetching on or off; the prefetch budget is now {}",
-                    next);
+            LOG.info("an operator turned prefetching on or off; the prefetch time is now {}", next);
         }
     }
 
     /**
-     * Returns whether prefetching is on, according to this node's budget and the cluster's switch.
+     * Returns whether prefetching is on, according to this node's setting and the cluster's switch.
      */
     public boolean isPrefetching() {
-        return budget.percent() > 0;
+        return allowance.daily().isPositive();
     }
 
     /** Returns the current status. It may be slightly out of date. */
     public PredictionStatus status() {
         return new PredictionStatus(
-                budget.share(), stats, pages, calibration, requests.dropped(), failures.get());
+                isPrefetching(), stats, calibration, requests.dropped(), failures.get());
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheControl;
-import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
@@ -14,7 +13,7 @@ import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
-import io.neurocache.predict.warm.Request;
+import io.neurocache.predict.warm.Visit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * loops rarely contend with each other. The consumer merges the rings in timestamp order.
  *
  * <p>Waking a thread costs about as much as serving a hit, so the consumer polls for events in
- * batches. Producers wake it only if it has gone idle, a ring is filling up, or a client requests a
- * page whose resources are stale.
+ * batches. Producers wake it only if it has gone idle or a ring is filling up.
  *
  * <p>Hits are sampled under load. A hit that is not sampled is merely counted, which requires no
  * allocation. Request details are recorded for every miss and for hits among the first {@value
@@ -61,15 +59,6 @@ public final class RingObserver implements CacheObserver {
 
     private static final long MAX_QUIET_MILLIS = 5_000;
 
-    /** The maximum number of wake-ups that page requests may trigger in a burst. */
-    private static final int MAX_WAKE_UPS = 16;
-
-    /**
-     * The maximum number of keys in a purge that are reported individually. A larger purge is
-     * reported through {@link #purgedMany}.
-     */
-    private static final int MAX_PURGED_KEYS = 16;
-
     private static final int MAX_HEADER_CHARS = 256;
 
     /** A delay that never ends in practice, but does not overflow when it is added to a time. */
@@ -77,15 +66,10 @@ public final class RingObserver implements CacheObserver {
 
     private final CacheObserver next;
     private final LongSupplier clock;
-    private final AtomicInteger wakeUps = new AtomicInteger(MAX_WAKE_UPS);
-    private final AtomicBoolean hasPurgedMany = new AtomicBoolean();
-    private final AtomicBoolean hasLostCount = new AtomicBoolean();
+    private final AtomicBoolean hasPurged = new AtomicBoolean();
 
     private final AtomicInteger firstEvents = new AtomicInteger();
     private final AtomicInteger moreEvents = new AtomicInteger();
-
-    /** For each watched page, the time at which the first of its resources becomes stale. */
-    private final KeyTimes watches = new KeyTimes();
 
     /** The end of each key's quiet period, during which its hits are counted but not sampled. */
     private final KeyTimes quiet = new KeyTimes();
@@ -137,37 +121,7 @@ public final class RingObserver implements CacheObserver {
         Event event = claim(Kind.MISSED, key);
         if (event != null) {
             describe(event, route, request.fields(), visitor);
-            publish(event, isWatched(event));
-        }
-    }
-
-    @Override
-    public void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {
-        Event event = claim(Kind.FORWARDED, key);
-        if (event != null) {
-            event.route = route;
-            event.waitedNanos = TimeUnit.MILLISECONDS.toNanos(tookMillis);
-            event.isCacheable = isCacheable;
-            publish(event, false);
-        } else if (key.length() <= Request.MAX_KEY_CHARS) {
-            hasLostCount.set(true);
-        }
-    }
-
-    @Override
-    public void transferred(String key, Route route, long bodyBytes) {
-        Event event = claim(Kind.TRANSFERRED, key);
-        if (event != null) {
-            event.route = route;
-            event.bodyBytes = bodyBytes;
-            publish(event, false);
-        }
-    }
-
-    @Override
-    public void forwardedForPeer(String key) {
-        if (!add(Kind.FORWARDED_FOR_PEER, key) && key.length() <= Request.MAX_KEY_CHARS) {
-            hasLostCount.set(true);
+            publish(event);
         }
     }
 
@@ -184,35 +138,27 @@ public final class RingObserver implements CacheObserver {
             Event failure = claim(Kind.FAILED, response.key());
             if (failure != null) {
                 describe(failure, route, response.request().fields(), response.visitor());
-                publish(failure, false);
+                publish(failure);
             }
         }
         if (response.isObjectServed()) {
             served(response, route);
-        } else if (response.source() == Outcome.TO_PEER && !neverWaits(response)) {
-            if (response.visitor().isPrefetching(response.request())) {
-                add(Kind.REFRESHED_BY_PEER, response.key());
-            } else if (route != null && mayBePresetPage(response, route)) {
-                servedToPeer(response, route);
+        } else if (route != null && isForClientOfPeer(response)) {
+            Event event = claim(Kind.SERVED_TO_PEER, response.key());
+            if (event != null) {
+                event.isHit = response.upstream().isEmpty();
+                describe(event, route, response);
+                event.isForCrawler = OwnRequest.isForCrawler(response.request().fields());
+                publish(event);
             }
         }
     }
 
-    private static boolean mayBePresetPage(RequestRecord response, Route route) {
-        return response.status() < 400
-                && (response.isPresetPage() || (response.isHtml() && route.marks() != null));
-    }
-
-    private void servedToPeer(RequestRecord response, Route route) {
-        Event event = claim(Kind.SERVED_TO_PEER, response.key());
-        if (event != null) {
-            Outcome ofCopy =
-                    response.freshMillis() > response.staleMillis() ? Outcome.HIT : Outcome.STALE;
-            event.outcome = response.upstream().isEmpty() ? ofCopy : Outcome.MISS;
-            describe(event, route, response);
-            event.isForCrawler = OwnRequest.isForCrawler(response.request().fields());
-            publish(event, false);
-        }
+    private static boolean isForClientOfPeer(RequestRecord response) {
+        return response.source() == Outcome.TO_PEER
+                && response.status() < 400
+                && !neverWaits(response)
+                && !response.visitor().isPrefetching(response.request());
     }
 
     private static boolean hasOriginFailed(RequestRecord response) {
@@ -226,21 +172,18 @@ public final class RingObserver implements CacheObserver {
     }
 
     private void served(RequestRecord response, @Nullable Route route) {
-        boolean hasMissed = response.missReason() != null;
-        Event event = claim(hasMissed ? Kind.SERVED_MISS : Kind.SERVED, response.key());
+        Event event = claim(Kind.SERVED, response.key());
         if (event == null) {
             return;
         }
-        event.outcome = response.source();
-        boolean isUrgent = !hasMissed && isWatched(event);
+        event.isHit = response.source() == Outcome.HIT || response.source() == Outcome.STALE;
         if (route == null
-                || (event.isHit()
-                        && ((!isUrgent && !isSampled(event, response)) || neverWaits(response)))) {
+                || (event.isHit && (!isSampled(event, response) || neverWaits(response)))) {
             event.kind = Kind.COUNTED;
         } else {
             describe(event, route, response);
         }
-        publish(event, isUrgent);
+        publish(event);
     }
 
     /**
@@ -253,7 +196,7 @@ public final class RingObserver implements CacheObserver {
 
     private boolean isSampled(Event event, RequestRecord response) {
         if (!event.isEarly) {
-            if (quiet.compare(event.key, event.nanos) > 0) {
+            if (quiet.isAhead(event.key, event.nanos)) {
                 return false;
             }
             if (!tryIncrement(moreEvents, MORE_EVENTS)
@@ -277,13 +220,11 @@ public final class RingObserver implements CacheObserver {
 
     private static void describe(Event event, Route route, RequestRecord response) {
         describe(event, route, response.request().fields(), response.visitor());
-        event.staleMillis = response.staleMillis();
-        event.isPresetPage = response.isPresetPage();
-        event.freshMillis = response.freshMillis();
         SelectedVariant variant = response.variant();
-        event.variant = variant.id();
+        event.isHtml = response.isHtml();
+        event.variant = variant.headers();
+        event.freshMillis = response.freshMillis();
         event.lifetimeMillis = variant.isRefreshable() ? response.lifetimeMillis() : 0;
-        event.waitedNanos = event.isHit() ? 0 : response.firstByteNanos();
     }
 
     private static void describe(Event event, Route route, Fields fields, Visitor visitor) {
@@ -301,41 +242,20 @@ public final class RingObserver implements CacheObserver {
                 : value.substring(0, Math.min(value.length(), MAX_HEADER_CHARS));
     }
 
-    /** Reports a purge to the prediction thread, which may then fetch popular objects again. */
-    public void purged(Purge purge) {
-        if (purge.target() != Purge.Target.KEYS || purge.names().size() > MAX_PURGED_KEYS) {
-            purgedMany();
-        } else if (hasEvents()) {
-            purge.names().forEach(name -> add(Kind.PURGED, name));
-        }
-    }
-
-    /**
-     * Reports that an unknown set of objects may have been removed, for example because the routes
-     * have changed.
-     */
-    public void purgedMany() {
-        if (hasEvents() && !hasPurgedMany.getAndSet(true)) {
+    /** Reports that a purge or a new configuration may have removed or expired objects. */
+    public void purged() {
+        if (hasEvents() && !hasPurged.getAndSet(true)) {
             wake();
         }
     }
 
-    /** Queues an event that has only a key. Returns false if the event was dropped. */
-    private boolean add(Kind kind, String key) {
-        Event event = claim(kind, key);
-        if (event != null) {
-            publish(event, false);
-        }
-        return event != null;
-    }
-
     private @Nullable Event claim(Kind kind, String key) {
-        Event event = key.length() > Request.MAX_KEY_CHARS ? null : ring().claim();
+        Event event = key.length() > Visit.MAX_KEY_CHARS ? null : ring().claim();
         if (event != null) {
             event.kind = kind;
             event.key = key;
             event.nanos = clock.getAsLong();
-            event.isEarly = kind != Kind.TRANSFERRED && tryIncrement(firstEvents, FULL_EVENTS);
+            event.isEarly = tryIncrement(firstEvents, FULL_EVENTS);
         }
         return event;
     }
@@ -356,32 +276,18 @@ public final class RingObserver implements CacheObserver {
         return made;
     }
 
-    private void publish(Event event, boolean isUrgent) {
+    private void publish(Event event) {
         boolean isOverdue = isPaused && event.nanos - overdueNanos > 0;
-        if (ring().publish(event)
-                || isAsleep
-                || isOverdue
-                || (isUrgent && wakeUps.getAndUpdate(left -> Math.max(0, left - 1)) > 0)) {
+        if (ring().publish(event) || isAsleep || isOverdue) {
             wake();
         }
     }
 
-    private boolean isWatched(Event event) {
-        return wakeUps.get() > 0 && watches.compare(event.key, event.nanos) < 0;
-    }
-
     // The following methods are called by the prediction thread unless noted otherwise.
 
-    /**
-     * Watches a page, so that a request for it wakes the consumer once {@code inNanos} nanoseconds
-     * have passed.
-     */
-    void watch(String page, long inNanos) {
-        watches.put(page, clock.getAsLong(), inNanos);
-    }
-
-    void allowWakeUp() {
-        wakeUps.updateAndGet(left -> Math.min(MAX_WAKE_UPS, left + 1));
+    /** Acts as if an event had been queued, so that the consumer starts without a request. */
+    void activate() {
+        var _ = ring();
     }
 
     long nanos() {
@@ -427,13 +333,8 @@ public final class RingObserver implements CacheObserver {
         return true;
     }
 
-    boolean takePurgedMany() {
-        return hasPurgedMany.getAndSet(false);
-    }
-
-    /** Returns whether the event for an origin request has been dropped since the last call. */
-    boolean takeLostCount() {
-        return hasLostCount.getAndSet(false);
+    boolean takePurged() {
+        return hasPurged.getAndSet(false);
     }
 
     /** Returns whether any event has ever been queued. This method is thread-safe. */
@@ -463,8 +364,8 @@ public final class RingObserver implements CacheObserver {
     }
 
     /**
-     * Parks the consumer for the given time, while events collect. Only urgent events wake it, and
-     * any event does once the pause has lasted twice as long as it should.
+     * Parks the consumer for the given time, while events collect. An event wakes it once the pause
+     * has lasted twice as long as it should.
      */
     void pause(long nanos) {
         overdueNanos = clock.getAsLong() + 2 * nanos;
@@ -474,9 +375,9 @@ public final class RingObserver implements CacheObserver {
     }
 
     /**
-     * Parks the consumer with a deadline on the wall clock. Under libfaketime, which is how people
-     * try a week of traffic in minutes, a deadline on the monotonic clock may never come. If the
-     * wall clock is set back instead, the next event ends the wait.
+     * Parks the consumer with a deadline on the wall clock. Under libfaketime, with which the
+     * benchmarks replay a week of traffic in minutes, a deadline on the monotonic clock may never
+     * come. If the wall clock is set back instead, the next event ends the wait.
      */
     private void park(long nanos) {
         long millis = Math.ceilDiv(Math.min(nanos, NEVER_NANOS), 1_000_000);

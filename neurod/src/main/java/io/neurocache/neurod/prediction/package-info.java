@@ -7,7 +7,7 @@
  * var observers = new EdgeObservers(requests, evictions, requests::responseStarted, log);
  * Edge edge = Edge.open(..., observers);
  * var prediction =
- *         new PredictionService(budget, forecaster, pageFile, edge, requests, cluster, listener);
+ *         new PredictionService(time, forecaster, file, edge, requests, cluster, listener);
  * prediction.close(); // must happen before the edge is closed
  * }</pre>
  *

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability;
@@ -17,8 +18,6 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.model.exchange.Obstacle;
-import io.neurocache.edge.model.exchange.SelectedVariant;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -447,9 +446,7 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
                 String url = "http://127.0.0.1:" + rig.port() + "/private";
-                rig.edge()
-                        .refresher()
-                        .refresh(url, SelectedVariant.NONE.id(), Mechanism.REFRESH, _ -> {});
+                rig.edge().refresher().refresh(url, "", Purpose.REFRESH, _ -> {});
                 rig.pass(Duration.ofSeconds(1));
 
                 assertThat(code(explain(rig, origins, url))).isEqualTo("private");
@@ -641,7 +638,7 @@ class ExplainTest {
         try (VirtualEdge rig = start(origins)) {
             RequestHead request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
             Forecast forecast =
-                    new Forecast(600, .25, Forecast.Decision.UNLIKELY, List.of("/a.css"));
+                    new Forecast(600, .25, Forecast.Decision.UNLIKELY);
             Explanation explanation =
                     new Explanation(
                             rig.edge().explain("/", request),
@@ -657,8 +654,6 @@ class ExplainTest {
                             """
                             The chance of a visit within the object's lifetime of 10 min is 25 %.
                             Not refreshed: that chance is below the minimum of 40 %.
-                            Requesting this page also prefetches these files if they are stale:
-                                /a.css
                             """);
             String json = AdminJson.write(explanation.json());
             assertThat(json).contains("\"forecast\":{\"lifetime_s\":600,\"chance\":0.25,");
@@ -667,30 +662,12 @@ class ExplainTest {
     }
 
     @Test
-    void explainsThatALifetimeIsTooShortForPrefetching() {
-        ExplainedForecast forecast =
-                ExplainedForecast.of(
-                        new Forecast(.2, .01, Forecast.Decision.NOT_CACHEABLE, List.of()));
-
-        assertThat(forecast.text()).contains("lifetime of 200 ms");
-        assertThat(forecast.decisionText()).contains("lifetime is too short");
-    }
-
-    @Test
     void doesNotCallAnObjectUncacheableBecauseItIsNotPrefetched() {
-        Forecast forecast = new Forecast(0, 0, Forecast.Decision.NOT_CACHEABLE, List.of());
+        Forecast forecast = new Forecast(0, 0, Forecast.Decision.NOT_CACHEABLE);
         assertThat(ExplainedForecast.of(forecast).decisionText()).doesNotContain("cacheable");
         assertThat(ExplainedForecast.of(forecast).text())
                 .contains("not eligible for prefetching")
                 .doesNotContain("lifetime");
-    }
-
-    @Test
-    void redactsSecretsInTheFilesThatVisitorsRequestedAfterAPage() {
-        List<String> files = List.of("https://a.example/scan.jpg?w=80&signature=abc");
-        Forecast forecast = new Forecast(600, .25, Forecast.Decision.UNLIKELY, files);
-        assertThat(ExplainedForecast.of(forecast).files())
-                .containsExactly("https://a.example/scan.jpg?w=80&signature=REDACTED");
     }
 
     @Test
@@ -1082,7 +1059,7 @@ class ExplainTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer));
                 VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
             var request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
-            var forecast = new ExplainedForecast(0, 0, 0, "", List.of(), "", "Not refreshed");
+            var forecast = new ExplainedForecast(0, 0, 0, "", "", "Not refreshed");
             var explanation =
                     new Explanation(
                             rig.edge().explain("/page", request),
@@ -1314,15 +1291,13 @@ class ExplainTest {
         assertThat(
                         ExplainedForecast.of(
                                         new Forecast(
-                                                600, .399, Forecast.Decision.UNLIKELY, List.of()))
+                                                600, .399, Forecast.Decision.UNLIKELY))
                                 .text())
                 .endsWith("is 39 %.");
-        for (Forecast.Decision decision :
-                List.of(Forecast.Decision.REFRESH, Forecast.Decision.UNPROVEN)) {
+        
             assertThat(
-                            ExplainedForecast.of(new Forecast(600, .5, decision, List.of()))
+                            ExplainedForecast.of(new Forecast(600, .5, Forecast.Decision.REFRESH))
                                     .decisionText())
                     .contains("reaches the minimum of 40 %");
-        }
     }
 }

@@ -3,13 +3,13 @@ package io.neurocache.neurod.admin;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.insight.CacheRefresher;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -151,7 +151,7 @@ class UnfitPagesTest {
     /** Returns whether a refresh has stored the page. */
     private boolean refresh() {
         List<CacheRefresher.Result> results = new ArrayList<>();
-        rig.edge().refresher().refresh(url(), 0, Mechanism.REFRESH, results::add);
+        rig.edge().refresher().refresh(url(), "", Purpose.REFRESH, results::add);
         rig.passUntil(() -> !results.isEmpty(), () -> "the refresh is still running");
         return results.getFirst().lifetimeMillis() > 0;
     }

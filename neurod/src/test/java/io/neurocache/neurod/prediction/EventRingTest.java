@@ -51,7 +51,7 @@ class EventRingTest {
             Event event = ring.peek();
             if (event != null) {
                 int id = (int) event.freshMillis;
-                assertEquals(-event.nanos, event.waitedNanos);
+                assertEquals(-event.nanos, event.freshMillis);
                 assertEquals(event.nanos, Math.max(event.nanos, last[id] + 1));
                 last[id] = event.nanos;
                 ring.remove();
@@ -75,7 +75,7 @@ class EventRingTest {
                             .unstarted(() -> {
                                 for (int i = 0; i < 1_000; i++) {
                                     sent.add("/" + sent.size());
-                                    requests.forwardedForPeer(sent.getLast());
+                                    RingObserverTest.missed(requests, sent.getLast());
                                 }
                             });
             if (thread.threadId() % 2 == sent.size() / 1_000 % 2) {
@@ -94,7 +94,7 @@ class EventRingTest {
             if (event != null) {
                 event.freshMillis = id;
                 event.nanos = i;
-                event.waitedNanos = -i;
+                event.freshMillis = -i;
                 ring.publish(event);
             }
         }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.prediction;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,12 +13,12 @@ class KeyTimesTest {
     @ValueSource(longs = {0, -SECOND, 1L << 55, Long.MAX_VALUE - SECOND})
     void comparesTimesOnAnyClock(long now) {
         KeyTimes times = new KeyTimes();
-        assertEquals(0, times.compare("a", now));
+        assertFalse(times.isAhead("a", now));
         times.put("a", now, 2 * SECOND);
         times.put("never", now, Long.MAX_VALUE);
-        assertEquals(1, times.compare("a", now + SECOND));
-        assertEquals(-1, times.compare("a", now + 2 * SECOND));
-        assertEquals(1, times.compare("never", now + 86_400 * SECOND));
-        assertEquals(0, times.compare("b", now));
+        assertTrue(times.isAhead("a", now + SECOND));
+        assertFalse(times.isAhead("a", now + 2 * SECOND));
+        assertTrue(times.isAhead("never", now + 86_400 * SECOND));
+        assertFalse(times.isAhead("b", now));
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.prediction;
 
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.protocol.CacheEntry;
@@ -16,7 +17,7 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
-import io.neurocache.neurod.common.config.PrefetchBudget;
+import io.neurocache.neurod.common.config.PrefetchTime;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.raft.ByteString;
@@ -42,7 +43,7 @@ class PopularObjectsTest implements PredictionListener {
 
     @TempDir Path folder;
     private final Catalog catalog = new Catalog();
-    private int budgetPercent = 25;
+    private int prefetchMinutes = 25;
 
     /** A catalog of popular objects that differ only in their keys. */
     private static final class Catalog extends FakeClusterAccess {
@@ -102,7 +103,7 @@ class PopularObjectsTest implements PredictionListener {
     @CsvSource({"25, '', 1", "25, off, 0", "0, '', 0", "0, on, 1"})
     void honorsTheClusterPrefetchSetting(int percent, String state, int expected)
             throws IOException {
-        budgetPercent = percent;
+        prefetchMinutes = percent;
         catalog.prefetching = state;
         assertEquals(expected, attemptsInOneRound());
     }
@@ -122,9 +123,9 @@ class PopularObjectsTest implements PredictionListener {
                                 edge -> new FakeCluster(edge::apply));
                 var service =
                         new PredictionService(
-                                new PrefetchBudget(budgetPercent),
+                                new PrefetchTime(Duration.ofMinutes(prefetchMinutes)),
                                 new RateForecaster(),
-                                new PageFile(folder.resolve("warm-pages"), rig::now),
+                                new WarmerFile(folder.resolve("warm-pages"), rig::now),
                                 rig.edge(),
                                 new RingObserver(Unobserved.CACHE, () -> 0),
                                 catalog,

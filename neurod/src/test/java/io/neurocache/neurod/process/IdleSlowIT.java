@@ -35,7 +35,7 @@ class IdleSlowIT {
     /** Counts voluntary context switches, which do not depend on other load. */
     @Test
     void anIdleNodeRarelyWakesUp() throws IOException, InterruptedException {
-        try (NeurodProcess node = NeurodProcess.start(folder, "--prefetch-budget", "25%")) {
+        try (NeurodProcess node = NeurodProcess.start(folder, "--prefetch-time", "1h")) {
             assertEquals(200, node.get("/health").statusCode());
             Map<String, Long> wakeups = Map.of("nothing was measured", Long.MAX_VALUE);
             for (int i = 0; i < MAX_WINDOWS && perSecond(wakeups) > MAX_WAKEUPS_PER_SECOND; i++) {

@@ -142,7 +142,7 @@ class JoinSlowIT {
                             "a",
                             "--raft-listen=" + FreePorts.next(),
                             "--edge-listen=" + FreePorts.next());
-            NeurodProcess b = host("b", "--prefetch-budget=25%");
+            NeurodProcess b = host("b", "--prefetch-time=1h");
             nodes.forEach(NeurodProcess::awaitReady);
             neuroctl(
                     a,

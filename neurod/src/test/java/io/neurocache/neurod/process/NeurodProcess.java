@@ -134,7 +134,7 @@ final class NeurodProcess implements AutoCloseable {
         command.addAll(ofTheJvm.getOrDefault(false, List.of()));
         ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
         // Prefetching is off by default, because it would affect counters.
-        builder.environment().put("NEURO_PREFETCH_BUDGET", "0");
+        builder.environment().put("NEURO_PREFETCH_TIME", "0");
         builder.environment().put("XDG_STATE_HOME", STATE_HOME.toString());
         int data = command.indexOf("--data-dir");
         return new NeurodProcess(

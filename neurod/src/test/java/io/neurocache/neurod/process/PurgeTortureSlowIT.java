@@ -32,7 +32,7 @@ class PurgeTortureSlowIT {
     private static final int NODES = 3;
 
     /** Prefetched objects must not be older than a purge, either. */
-    private static final String PREFETCH = System.getProperty("purge.prefetch", "100%");
+    private static final String PREFETCH = System.getProperty("purge.prefetch", "1h");
 
     private static final String SECRET = "the-secret-of-a-cluster-in-a-test";
 
@@ -59,7 +59,7 @@ class PurgeTortureSlowIT {
                                 NeurodCluster.option(transport),
                                 "--origins",
                                 routes(origin, "1h"),
-                                "--prefetch-budget",
+                                "--prefetch-time",
                                 PREFETCH)) {
             PurgeTraffic traffic = new PurgeTraffic(cluster, origin, false);
             judge(cluster, traffic, random -> killAndPause(cluster, traffic, random));
@@ -82,7 +82,7 @@ class PurgeTortureSlowIT {
                                 NeurodCluster.option(transport),
                                 "--origins",
                                 routes(origin, "1h"),
-                                "--prefetch-budget",
+                                "--prefetch-time",
                                 PREFETCH,
                                 "--raft-secret-file",
                                 secret.toString())) {
@@ -121,7 +121,7 @@ class PurgeTortureSlowIT {
                                     seed % 2 == 0 ? PeerTransport.TCP : PeerTransport.HTTP3),
                             "--origins",
                             routes(origin, FaultyHosts.LEASE_MILLIS + "ms"),
-                            "--prefetch-budget",
+                            "--prefetch-time",
                             PREFETCH,
                             "--drain-delay",
                             "0s",

@@ -24,8 +24,8 @@ class WarmStartSlowIT {
                                 2,
                                 "--origins",
                                 NeurodProcess.origins(folder, origin.address()).toString(),
-                                "--prefetch-budget",
-                                "25%")) {
+                                "--prefetch-time",
+                                "1h")) {
             for (int i = 0; i < 5; i++) {
                 assertEquals(200, cluster.node(0).get(PATH).statusCode());
             }

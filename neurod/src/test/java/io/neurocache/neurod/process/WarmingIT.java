@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that cache warming and its models are wired up in a real node. {@code EdgeWarmerTest}
- * covers its behavior.
+ * Checks that cache warming and its models are wired up in a real node. {@code RefreshTest} covers
+ * its behavior.
  */
 class WarmingIT {
     private static final String RESPONSE =
@@ -33,11 +33,8 @@ class WarmingIT {
 
             // No request wakes the prediction thread now, only its timer.
             node.awaitMetric("prefetches", 1);
-            node.awaitMetric("origin_requests", 12);
-            long waits = node.metric("waits_without");
+            node.awaitMetric("stored", 12);
             assertThat(visit(node, "/cache/popular", 3)).contains("; hit");
-            node.awaitMetric("waits_without", waits + 1);
-            assertEquals(waits, node.metric("waits"));
             assertThat(node.metric("forecasts")).as("forecasts on ONNX Runtime").isPositive();
             assertEquals(List.of(), node.complaints());
         }
@@ -60,11 +57,11 @@ class WarmingIT {
             node.awaitMetric("stored", 12);
             assertThat(visit(node, "/cache/stale", 1)).contains("; hit");
             node.send("DELETE", "/cache/popular", new byte[0]);
-            node.awaitText("/metrics", "purpose=\"refill\"} 1");
+            node.awaitText("/metrics", "purpose=\"refresh\"} 1");
             node.awaitText("/metrics", "purpose=\"revalidation\"} 1");
             node.awaitMetric("stored", 14);
             assertThat(visit(node, "/cache/popular", 11)).contains("; hit");
-            node.awaitText("/metrics", "waits_avoided_total{mechanism=\"refill\"} 1");
+            node.awaitText("/metrics", "waits_avoided_total{mechanism=\"refresh\"} 1");
 
             JsonNode predict =
                     new ObjectMapper().readTree(node.get("/metrics.json").body()).path("predict");
@@ -75,7 +72,7 @@ class WarmingIT {
                 assertThat(predict.path(name).properties())
                         .filteredOn(each -> each.getValue().asInt() != 0)
                         .map(Object::toString)
-                        .containsExactly("refill=1", "stale=1");
+                        .containsExactly("refresh=1", "stale=1");
             }
         }
     }
@@ -108,10 +105,6 @@ class WarmingIT {
                         """
                                 .formatted(origin.address()));
         return NeurodProcess.start(
-                folder.resolve("data"),
-                "--origins",
-                routes.toString(),
-                "--prefetch-budget",
-                "100%");
+                folder.resolve("data"), "--origins", routes.toString(), "--prefetch-time", "1h");
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
@@ -91,7 +92,7 @@ class ClientHeadersTest {
     }
 
     private void refresh(String path) {
-        rig.edge().refresher().refresh(self() + path, 0, null, _ -> {});
+        rig.edge().refresher().refresh(self() + path, "", Purpose.PREFETCH, _ -> {});
         rig.pass(Duration.ofSeconds(1));
     }
 

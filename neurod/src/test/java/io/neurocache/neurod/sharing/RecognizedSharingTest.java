@@ -2,9 +2,9 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeCluster;
@@ -263,7 +263,7 @@ class RecognizedSharingTest {
         refusal = status;
         edge.edge()
                 .refresher()
-                .refresh("http://127.0.0.1:" + edge.port() + "/a", 0, Mechanism.REFRESH, _ -> {});
+                .refresh("http://127.0.0.1:" + edge.port() + "/a", "", Purpose.REFRESH, _ -> {});
         edge.pass(Duration.ofSeconds(1));
         assertThat(addresses).hasSize(1);
         assertThat(isHit(get(OUTSIDER, "/a"))).isEqualTo(isStored);

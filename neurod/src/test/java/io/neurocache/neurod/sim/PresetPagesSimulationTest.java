@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.sim.ScriptedCluster;
 import io.neurocache.cluster.sim.ServerSimulation;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
@@ -265,10 +265,7 @@ class PresetPagesSimulationTest {
                     .core()
                     .refresher()
                     .refresh(
-                            "https://" + Shop.HOST + "/page/" + page,
-                            0,
-                            Mechanism.REFRESH,
-                            _ -> {});
+                            "https://" + Shop.HOST + "/page/" + page, "", Purpose.REFRESH, _ -> {});
         }
         cluster.runFor(2);
     }

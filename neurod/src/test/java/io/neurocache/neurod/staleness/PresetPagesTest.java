@@ -2,13 +2,13 @@ package io.neurocache.neurod.staleness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.CacheRefresher.State;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -126,12 +126,12 @@ class PresetPagesTest {
     }
 
     private State state() {
-        return rig.edge().refresher().state(KEY, 0);
+        return rig.edge().refresher().inspect(KEY, "").state();
     }
 
     private CacheRefresher.Result prefetch(String key) {
         List<CacheRefresher.Result> results = new ArrayList<>();
-        rig.edge().refresher().refresh(key, 0, Mechanism.REFRESH, results::add);
+        rig.edge().refresher().refresh(key, "", Purpose.REFRESH, results::add);
         rig.passUntil(() -> !results.isEmpty(), () -> "the prefetch is still running");
         return results.getFirst();
     }
@@ -558,7 +558,6 @@ class PresetPagesTest {
         CacheRefresher.Result early = prefetch(KEY);
         assertThat(renders()).isEqualTo(2);
         assertThat(Duration.ofMillis(early.lifetimeMillis())).hasHours(10);
-        assertThat(Duration.ofMillis(early.staleMillis())).hasHours(9);
         assertThat(Duration.ofMillis(early.freshMillis()).toMinutes()).isEqualTo(69);
 
         rig.pass(Duration.ofMinutes(20));

@@ -1,6 +1,5 @@
 package io.neurocache.predict.forecast;
 
-import io.neurocache.base.OffHeapTable;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import java.util.Arrays;
  * object that expires every minute on a site with one sixtieth of the traffic. Method parameters
  * are always in real seconds.
  *
- * <p>An instance is confined to the thread that owns its {@link Histories} table.
+ * <p>An instance is confined to the thread that owns its {@link Histories}.
  */
 public final class History {
     /** The duration of a visit, in seconds on the virtual clock. */
@@ -31,14 +30,6 @@ public final class History {
 
     /** The maximum number of recent visits that a history retains. */
     public static final int MAX_VISITS = 16;
-
-    // Field offsets within a packed history. Only histories with a single visit are packed.
-    private static final int VISIT = 0;
-    private static final int TIME = 8;
-    private static final int CLIENT = 16;
-    private static final int SPEED = 20;
-    private static final int COUNTS = 24;
-    static final int PACKED_BYTES = COUNTS + Float.BYTES * HalfLife.values().length;
 
     private static final int MAX_SPEED = 64;
     private static final HalfLife[] HALF_LIVES = HalfLife.values();
@@ -102,30 +93,6 @@ public final class History {
         this.table = table;
     }
 
-    /** Restores a history from a record that {@link #pack} has written. */
-    History(Histories table, OffHeapTable records, int record) {
-        this(table);
-        visitCount = 1;
-        visits[0] = records.getLong(record, VISIT);
-        lastVisit = Double.longBitsToDouble(records.getLong(record, TIME));
-        lastClient = records.getInt(record, CLIENT);
-        speed = records.getInt(record, SPEED);
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] = Float.intBitsToFloat(records.getInt(record, COUNTS + i * Float.BYTES));
-        }
-    }
-
-    /** Writes this history, which must have exactly one visit, to a record. */
-    void pack(OffHeapTable records, int record) {
-        records.putLong(record, VISIT, visits[0]);
-        records.putLong(record, TIME, Double.doubleToRawLongBits(lastVisit));
-        records.putInt(record, CLIENT, lastClient);
-        records.putInt(record, SPEED, speed);
-        for (int i = 0; i < counts.length; i++) {
-            records.putInt(record, COUNTS + i * Float.BYTES, Float.floatToRawIntBits(counts[i]));
-        }
-    }
-
     /**
      * Writes the visits, but nothing that identifies a client.
      *
@@ -159,14 +126,6 @@ public final class History {
         for (int i = 0; i < Math.min(visitCount, MAX_VISITS); i++) {
             visits[i] = in.readLong();
         }
-    }
-
-    /**
-     * Returns whether the most recent visit came from a client other than the given one. Returns
-     * false if there have been no visits.
-     */
-    public boolean wasLastVisitedByOtherThan(long client) {
-        return visitCount > 0 && lastClient != Long.hashCode(client);
     }
 
     /**

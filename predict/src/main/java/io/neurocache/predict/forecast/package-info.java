@@ -2,8 +2,7 @@
  * Estimates how likely an object is to be visited, based on when it was visited in the past.
  *
  * <pre>{@code
- * Histories histories = new Histories(50_000);
- * History history = histories.of(keyHash);
+ * History history = new Histories().create();
  * history.request(now, client, isCrawler);
  * // When the object expires:
  * float[] chances = forecaster.chances(List.of(new Expiry(history, lifetime)), now);

@@ -1,68 +1,57 @@
 package io.neurocache.predict.warm;
 
-/**
- * The interface through which the {@link Warmer} inspects the cache and starts prefetches.
- * Implementations must not block or call back into the warmer.
- */
+/** The cache as the {@link Warmer} sees it. Only {@link #save} may call back into the warmer. */
 public interface WarmedCache {
-    /** The state of an object in the cache. */
+    /** The state of a URL in the cache. */
     enum State {
-        /** The object is stored and may be served. */
-        FRESH,
-        /** The object is stored but must be revalidated. */
-        STALE,
-
-        /**
-         * The object is unavailable because it was evicted, purged or stored under a different
-         * configuration.
-         */
+        /** A copy is stored, although it may have expired. */
+        STORED,
+        /** The copy has been evicted or purged, or was stored under another configuration. */
         ABSENT,
-        /**
-         * The object must not be prefetched now, because its route forbids prefetching, its origin
-         * is failing, or the node is too busy.
-         */
+        /** The URL must not be refreshed now, because of its route or because its origin fails. */
         FORBIDDEN
     }
 
-    /** The reason for a prefetch. */
+    /**
+     * What the cache knows about a URL.
+     *
+     * @param secondsLeft how much longer clients get the stored copy without waiting
+     * @param keepsPagesWarm whether the route has {@code prefetch: warm}
+     * @param isOriginBusy whether a refresh would take a slot that is meant for visitors
+     */
+    record Copy(State state, double secondsLeft, boolean keepsPagesWarm, boolean isOriginBusy) {}
+
+    /** The reason for a refresh. */
     enum Reason {
-        /** The object is about to expire. */
+        /** The copy is about to become too old to be served. */
         EXPIRY,
-        /** A client requested a page that uses the object. */
-        PAGE,
-        /** The object was purged, or its route configuration changed. */
+        /** An edit, a purge or a change to the configuration has ended the copy early. */
         PURGE
     }
 
-    /** Returns the hash that identifies the object's visit history. */
-    long hash(String key);
+    /** Returns the number of nodes in the cluster, which is at least 1. */
+    int nodes();
 
-    /** Returns the state of an object's {@linkplain Response#variant variant}. */
-    State state(String key, long variant);
+    /** Returns whether this node fetches a URL from the origin, rather than from a peer. */
+    boolean owns(String key, String variant);
 
-    /** Returns the size of a stored variant's body, or 0 if the size is not available. */
-    long bodyBytes(String key, long variant);
+    /** Returns false while the node is too busy for refreshes or has lost its cluster. */
+    boolean isReady();
+
+    /** Looks up one {@linkplain Response#variant variant} of a URL. */
+    Copy inspect(String key, String variant);
 
     /**
-     * Starts fetching or revalidating an object in the background. The cache must later call {@link
-     * Warmer#fetched} exactly once, even if the fetch fails.
+     * Starts a refresh in the background. The cache must later call {@link Warmer#refreshed}
+     * exactly once, even if the refresh fails.
      *
-     * @param chance the probability that a client requests the object before it expires again
+     * @param chance the probability of a visit before the new copy expires
      */
-    void fetch(String key, long variant, Reason reason, double chance);
+    void refresh(String key, String variant, Reason reason, double chance);
 
     /**
-     * Asks the cache to report requests for a page immediately, starting at the given time, because
-     * those requests will trigger prefetches. Only caches that normally report events in batches
-     * need to implement this method.
-     *
-     * @param from the start time in seconds, or infinity if the page does not need to be watched
+     * Stores what {@link Warmer#write} writes, so that it survives a crash from now on. A cache
+     * that is never restarted does not have to implement this method.
      */
-    default void watch(String page, double from) {}
-
-    /**
-     * Reports that a prefetch has spared a client a wait. The number is negative if the client had
-     * to wait only because a prefetch shifted the object's expiration time.
-     */
-    default void avoided(Reason reason, long waits) {}
+    default void save() {}
 }

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class CalibrationTest {
-    private final History history = new Histories(Histories.NODE_LIMIT).of(1);
+    private final History history = new Histories().create();
     private float chance = .5f;
     private final Calibration calibration = new Calibration((_, _) -> new float[] {chance});
 

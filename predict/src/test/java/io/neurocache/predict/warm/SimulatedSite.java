@@ -1,11 +1,8 @@
 package io.neurocache.predict.warm;
 
-import io.neurocache.base.FetchCost;
 import io.neurocache.predict.forecast.Forecaster;
-import io.neurocache.predict.warm.Request.Role;
-import io.neurocache.predict.warm.Response.Source;
-import io.neurocache.predict.warm.WarmedCache.Reason;
-import io.neurocache.predict.warm.WarmedCache.State;
+import io.neurocache.predict.warm.RefreshResult.Ending;
+import io.neurocache.predict.warm.Visit.Role;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A site whose pages are fresh for an hour and served for ten, behind nodes that each run a {@link
- * PageWarmer}. It counts the renders itself, and also those of one plain ten-minute cache. {@code
- * WarmPagesTest} tests the warmer with the real cache, which is too slow for weeks of traffic.
+ * Warmer}. It records what the origin receives. {@code WarmPagesTest} tests the warmer with the
+ * real cache, which is too slow for weeks of traffic.
  */
 final class SimulatedSite {
     static final double HOUR = 3_600;
@@ -41,20 +38,18 @@ final class SimulatedSite {
     double renderSeconds = .5;
     boolean isRefusingPrefetches;
     boolean isReady = true;
-    long renders;
-    long plainRenders;
+    boolean keepsPagesWarm = true;
 
     private final Forecaster forecaster;
 
     /** When the copy of the node that fetches for the cluster was rendered. */
     private final Map<String, Double> rendered = new HashMap<>();
 
-    private final Map<String, Double> plainRendered = new HashMap<>();
     private final Set<String> known = new HashSet<>();
     private double editedAt = LONG_AGO;
 
-    /** A prefetch of a page, and when it started. */
-    record Prefetch(String key, double time) {}
+    /** A prefetch of a page, when it started and how long it took. */
+    record Prefetch(String key, double time, double seconds) {}
 
     /** The kinds of clients. Only a person loads a page's files. */
     enum Client {
@@ -92,9 +87,9 @@ final class SimulatedSite {
         nodes.forEach(node -> node.warmer.purged(now));
     }
 
-    /** Sends a request to the first node, and returns whether the client had to wait. */
+    /** Sends a request to the node that owns a page, and returns whether the client had to wait. */
     boolean visit(String key, long client, Client kind) {
-        return nodes.getFirst().visit(key, client, kind);
+        return ownerOf(key).visit(key, client, kind);
     }
 
     /** Returns whether the next visitor would get a page without waiting for the origin. */
@@ -110,114 +105,92 @@ final class SimulatedSite {
         return renderedAt > editedAt && now < renderedAt + LIFETIME;
     }
 
-    private double render(String key) {
-        renders++;
+    private void render(String key) {
         rendered.put(key, now);
-        return now;
     }
 
-    private Response response(Source source, double renderedAt, double waited) {
-        return new Response(
-                source, renderedAt + LIFETIME - now, LIFETIME, LIFETIME - HOUR, waited, 0);
+    private double secondsLeft(String key) {
+        return isWarm(key) ? rendered.getOrDefault(key, LONG_AGO) + LIFETIME - now : 0;
     }
 
-    /** One node with its own copies, and the state that it has saved. */
-    final class Node implements PageWarmer.Cache {
-        PageWarmer warmer = new PageWarmer(this, forecaster);
+    /** Returns the most time that the prefetches of any 24 hours have taken. */
+    double busiestDay() {
+        double most = 0;
+        double sum = 0;
+        int first = 0;
+        for (Prefetch last : prefetches) {
+            sum += Math.max(.5, last.seconds);
+            for (; prefetches.get(first).time < last.time - DAY; first++) {
+                sum -= Math.max(.5, prefetches.get(first).seconds);
+            }
+            most = Math.max(most, sum);
+        }
+        return most;
+    }
+
+    /** One node, and the state that it has saved. */
+    final class Node implements WarmedCache {
+        Warmer warmer = newWarmer();
         int saves;
-
-        private final Map<String, Double> copies = new HashMap<>();
         private byte[] saved = {};
         private @Nullable Prefetch running;
-        private Source runningSource = Source.CACHE;
-        private double runningEnd = Double.POSITIVE_INFINITY;
 
-        boolean visit(String key, long client, Client kind) {
-            if (now >= plainRendered.getOrDefault(key, LONG_AGO) + PageWarmer.PLAIN_SECONDS) {
-                plainRendered.put(key, now);
-                plainRenders++;
+        private Warmer newWarmer() {
+            var created = new Warmer(this, forecaster);
+            created.setAllowance(HOUR);
+            return created;
+        }
+
+        private boolean visit(String key, long client, Client kind) {
+            var visit = new Visit(key, "origin", client, Role.PAGE, kind == Client.CRAWLER);
+            boolean isHit = isWarm(key);
+            if (!isHit) {
+                warmer.missed(visit, now);
             }
-            var request = request(key, client, Role.PAGE, kind == Client.CRAWLER);
-            Response response = serve(key, request);
-
+            // The first response for a page is not stored, and a crawler refreshes nothing.
+            boolean isStale = secondsLeft(key) <= LIFETIME - HOUR;
+            if (!known.add(key) && (!isHit || (isStale && kind != Client.CRAWLER))) {
+                render(key);
+            }
+            double lifetime = isWarm(key) ? LIFETIME : 0;
+            warmer.served(visit, new Response(true, isHit, secondsLeft(key), lifetime, ""), now);
             if (kind == Client.PERSON) {
-                warmer.servedFile(request("/style.css", client, Role.FILE, false), now);
+                var file = new Visit("/style.css", "origin", client, Role.FILE, false);
+                warmer.served(file, new Response(false, true, 0, 0, ""), now);
             }
-            return response.source() == Source.ORIGIN;
-        }
-
-        private static Request request(String key, long client, Role role, boolean isCrawler) {
-            return new Request(key, "origin", client, role, isCrawler, FetchCost.DEFAULT);
-        }
-
-        private Response serve(String key, Request request) {
-            Response response = owns(key) ? serveAsOwner(key, request) : serveCopy(key, request);
-            warmer.served(request, response, now);
-            return response;
-        }
-
-        private Response serveAsOwner(String key, Request request) {
-            double copy = rendered.getOrDefault(key, LONG_AGO);
-            if (isServable(copy)) {
-                if (needsRefresh(copy, request)) {
-                    render(key);
-                }
-                return hit(copy);
-            }
-            warmer.missed(request, now);
-            if (known.add(key)) {
-                renders++;
-                return new Response(Source.ORIGIN, 0, 0, 0);
-            }
-            return response(Source.ORIGIN, render(key), 0);
-        }
-
-        private Response serveCopy(String key, Request request) {
-            double copy = copies.getOrDefault(key, LONG_AGO);
-            if (isServable(copy) && !needsRefresh(copy, request)) {
-                return hit(copy);
-            }
-            Response fetched = ownerOf(key).serve(key, request);
-            copies.put(key, rendered.getOrDefault(key, LONG_AGO));
-            return fetched;
-        }
-
-        private boolean needsRefresh(double copy, Request request) {
-            return now - copy >= HOUR && !request.isCrawler();
-        }
-
-        private Response hit(double copy) {
-            return response(now - copy < HOUR ? Source.CACHE : Source.STALE, copy, 0);
+            return !isHit;
         }
 
         private double nextTimer() {
-            return Math.min(runningEnd, isReady ? warmer.nextTimer() : Double.POSITIVE_INFINITY);
+            return Math.min(
+                    running == null ? Double.POSITIVE_INFINITY : running.time + running.seconds,
+                    isReady ? warmer.nextTimer() : Double.POSITIVE_INFINITY);
         }
 
         private void advance() {
             Prefetch ended = running;
-            if (ended != null && runningEnd <= now) {
+            if (ended != null && ended.time + ended.seconds <= now) {
                 running = null;
-                runningEnd = Double.POSITIVE_INFINITY;
-                double waited = now - ended.time;
-                double copy = rendered.getOrDefault(ended.key, LONG_AGO);
-                warmer.fetched(
+                // An edit discards a response that is on its way.
+                boolean isStored = !isRefusingPrefetches && ended.time > editedAt;
+                if (isStored) {
+                    render(ended.key);
+                }
+                double lifetime = isStored ? LIFETIME : 0;
+                Ending ending = isRefusingPrefetches ? Ending.FAILED : Ending.ANSWERED;
+                warmer.refreshed(
                         ended.key,
-                        runningSource == Source.ORIGIN && isRefusingPrefetches
-                                ? new Response(Source.ORIGIN, 0, 0, waited)
-                                : response(runningSource, copy, waited),
+                        new RefreshResult(ending, ended.seconds, lifetime, lifetime),
                         now);
-            }
-            if (warmer.needsSave()) {
-                save(PageWarmer.Save.WHILE_RUNNING);
             }
             warmer.advance(now);
         }
 
-        private void save(PageWarmer.Save kind) {
+        @Override
+        public void save() {
             var bytes = new ByteArrayOutputStream();
             try {
-                warmer.save(new DataOutputStream(bytes), kind);
+                warmer.write(new DataOutputStream(bytes));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -226,17 +199,16 @@ final class SimulatedSite {
         }
 
         void restart() throws IOException {
-            save(PageWarmer.Save.FINAL);
+            warmer.close();
             crash();
         }
 
         /** Replaces the warmer with the one that was saved last. */
         void crash() throws IOException {
             running = null;
-            runningEnd = Double.POSITIVE_INFINITY;
-            warmer = new PageWarmer(this, forecaster);
+            warmer = newWarmer();
             if (saved.length > 0) {
-                var _ = warmer.restore(new DataInputStream(new ByteArrayInputStream(saved)), now);
+                var _ = warmer.read(new DataInputStream(new ByteArrayInputStream(saved)), now);
             }
         }
 
@@ -246,7 +218,7 @@ final class SimulatedSite {
         }
 
         @Override
-        public boolean owns(String key) {
+        public boolean owns(String key, String variant) {
             return equals(ownerOf(key));
         }
 
@@ -256,37 +228,18 @@ final class SimulatedSite {
         }
 
         @Override
-        public State state(String key, long variant) {
-            Double copy = rendered.get(key);
-            return copy == null ? State.ABSENT : isServable(copy) ? State.FRESH : State.STALE;
+        public Copy inspect(String key, String variant) {
+            State state = rendered.containsKey(key) ? State.STORED : State.ABSENT;
+            return new Copy(state, secondsLeft(key), keepsPagesWarm, false);
         }
 
         @Override
-        public void fetch(String key, long variant, Reason reason, double chance) {
+        public void refresh(String key, String variant, Reason reason, double chance) {
             if (running != null) {
                 throw new AssertionError("two refreshes at once: " + running + " and " + key);
             }
-            running = new Prefetch(key, now);
-            runningEnd = now;
-            if (isYoung(rendered.getOrDefault(key, LONG_AGO))) {
-                runningSource = Source.CACHE;
-            } else {
-                runningSource = Source.ORIGIN;
-                runningEnd = now + renderSeconds;
-                prefetches.add(running);
-                if (isRefusingPrefetches) {
-                    renders++;
-                } else {
-                    render(key);
-                }
-            }
+            running = new Prefetch(key, now, renderSeconds);
+            prefetches.add(running);
         }
-
-        private boolean isYoung(double renderedAt) {
-            return renderedAt > editedAt && now - renderedAt < .9 * LIFETIME;
-        }
-
-        @Override
-        public void avoided(Reason reason) {}
     }
 }

@@ -1,543 +1,391 @@
 package io.neurocache.predict.warm;
 
+import static io.neurocache.predict.warm.SimulatedSite.Client.CRAWLER;
+import static io.neurocache.predict.warm.SimulatedSite.Client.PERSON;
+import static io.neurocache.predict.warm.SimulatedSite.Client.SCRIPT;
+import static io.neurocache.predict.warm.SimulatedSite.DAY;
+import static io.neurocache.predict.warm.SimulatedSite.HOUR;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.base.FetchCost;
+import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Forecast.Decision;
-import io.neurocache.predict.warm.Request.Role;
-import io.neurocache.predict.warm.Response.Source;
+import io.neurocache.predict.warm.SimulatedSite.Client;
+import io.neurocache.predict.warm.SimulatedSite.Prefetch;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WarmerTest {
-    private static final double LIFETIME = 600;
+    private SimulatedSite site = new SimulatedSite(1, new RateForecaster());
+    private long lastClient;
 
-    private SimulatedCluster site = new SimulatedCluster(1, LIFETIME, .25);
-    private long lastClient = 100;
+    private boolean visit(String key, Client kind) {
+        return site.visit(key, ++lastClient, kind);
+    }
 
-    /** Builds up good track records, and prefetch budget from misses that are never refreshed. */
-    private void earn(int misses) {
-        site.proveForecasts("origin");
-        for (int i = 0; i < misses; i++) {
-            site.get("/once-" + ++lastClient, lastClient);
+    /** Lets a new client request each page, and then lets a quarter of an hour pass. */
+    private void visitAll(List<String> keys, Client kind) {
+        keys.forEach(key -> visit(key, kind));
+        site.pass(900);
+    }
+
+    private void makeKnown(List<String> keys) {
+        visitAll(keys, CRAWLER);
+        visitAll(keys, CRAWLER);
+    }
+
+    private static List<String> pages(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    private List<String> prefetched() {
+        return site.prefetches.stream().map(Prefetch::key).toList();
+    }
+
+    private Warmer warmer() {
+        return site.nodes.getFirst().warmer;
+    }
+
+    private Decision decision(String key) {
+        return Objects.requireNonNull(warmer().forecast(key, site.now)).decision();
+    }
+
+    @Test
+    void aQuietPageIsRefreshedShortlyBeforeItBecomesTooOld() {
+        makeKnown(List.of("/post"));
+        site.pass(9.5 * HOUR);
+        assertThat(prefetched()).isEmpty();
+        for (int hour = 0; hour < 72; hour++) {
+            site.pass(HOUR);
+            assertThat(site.isWarm("/post")).isTrue();
         }
-        site.pass(site.latency);
-    }
-
-    /** Requests a key from new clients; returns how many waited. */
-    private int visit(String key, int times, double pause) {
-        int waits = 0;
-        for (int i = 0; i < times; i++) {
-            waits += site.get(key, ++lastClient) ? 1 : 0;
-            site.pass(pause);
-        }
-        return waits;
-    }
-
-    private void view(long client, String... keys) {
-        for (String key : keys) {
-            site.get(key, client);
-        }
-    }
-
-    private Forecast forecast(String key) {
-        return Objects.requireNonNull(site.warmer().forecast(key, site.now));
-    }
-
-    @ParameterizedTest
-    @ValueSource(doubles = {1, 2, 10, 600, 86_400})
-    void visitorsOfAPopularObjectStopWaiting(double lifetime) {
-        site = new SimulatedCluster(1, lifetime, .25);
-        site.latency = .1;
-        visit("/", 200, lifetime / 10);
-        assertTrue(visit("/", 200, lifetime / 10) <= (lifetime < 3 ? 20 : 0));
-        assertTrue(site.originRequests <= 1.25 * site.stats().without().originRequests());
-    }
-
-    /**
-     * Polls a 2 MB export in ten bursts among many small misses, and returns how often it was
-     * prefetched.
-     */
-    private int pollExport() {
-        site.sizes = key -> key.equals("/export") ? 2_000_000 : 2_000;
-        for (int i = 0; i < 10; i++) {
-            earn(60);
-            visit("/export", 5, 11);
-            site.pass(4 * LIFETIME);
-        }
-        return site.fetched.size();
+        assertThat(prefetched()).hasSize(8);
+        assertThat(visit("/post", PERSON)).isFalse();
+        assertThat(decision("/post")).isEqualTo(Decision.KEPT_WARM);
     }
 
     @Test
-    void smallMissesDoNotPayForLargeRefreshes() {
-        pollExport();
-        assertThat(site.originCost()).isLessThan(1.25 * site.cost.of(610, 10 * 2e6 + 600 * 2e3));
-    }
-
-    @Test
-    void largeObjectIsCheapToRefreshIfTheOriginRevalidatesIt() {
-        site.revalidates = true;
-        assertThat(pollExport()).isGreaterThan(20);
-    }
-
-    @Test
-    void largeObjectIsCheapToRefreshIfTrafficIsFree() {
-        site.cost = new FetchCost(0, 1);
-        assertThat(pollExport()).isGreaterThan(20);
-    }
-
-    @Test
-    void usedRefreshesOfALargeObjectPayForThemselves() {
-        site.sizes = _ -> 2_000_000;
-        visit("/", 200, LIFETIME / 10);
-        assertThat(visit("/", 500, LIFETIME / 10)).isZero();
-    }
-
-    @Test
-    void sizeOfAnObjectFromBeforeARestartCountsAfterAPurge() {
-        earn(100);
-        site.sizes = _ -> 2_000_000;
-        site.nodes.getFirst().expires.put("/export", site.now + LIFETIME);
-        visit("/export", 20, 20);
-        site.purge();
-        site.pass(10);
-        assertThat(site.fetched).isEmpty();
-    }
-
-    @Test
-    void queuedRefreshesAreCanceledIfEarlierOnesTransferFarMoreThanExpected() {
-        site.latency = .1;
-        earn(2_000);
-        for (int client = 0; client < 10; client++) {
-            for (int key = 0; key < 100; key++) {
-                site.get("/" + key, client);
-            }
-            site.pass(30);
-        }
-        site.sizes = _ -> 16_000_000;
-        site.pass(LIFETIME);
-        assertThat(site.fetched).hasSize(16);
-    }
-
-    @Test
-    void reportsTheWaitsThatItSaved() {
-        site.latency = .2;
-        earn(40);
-        visit("/", 100, 61);
-        OriginStats stats = site.stats();
-        assertEquals(41, stats.with().waits());
-        assertEquals(50, stats.without().waits());
-        assertEquals(9 * .2, stats.without().waitedSeconds() - stats.with().waitedSeconds(), 1e-6);
-        assertEquals(10, site.fetches.of(WarmedCache.Reason.EXPIRY));
-
-        assertEquals(Decision.REFRESH, forecast("/").decision());
-    }
-
-    @Test
-    void peerFetchEarnsNoBudgetAfterARefresh() {
-        earn(40);
-        visit("/", 30, 61);
-        assertTrue(site.fetches.of(WarmedCache.Reason.EXPIRY) > 0);
-        site.warmer().setBudget(0);
-        site.pass(3 * LIFETIME);
-        site.warmer().setBudget(.25);
-        long without = site.stats().without().originRequests();
-        site.warmer().forwardedForPeer("/", site.now);
-        site.warmer()
-                .served(
-                        new Request("/", "origin", 7, Request.Role.OTHER, false, FetchCost.DEFAULT),
-                        new Response(Response.Source.CACHE, LIFETIME, LIFETIME, 0, 0, 0),
-                        site.now);
-        assertEquals(without, site.stats().without().originRequests());
-    }
-
-    @Test
-    void singleClientCannotTriggerPrefetching() {
-        earn(400);
-        for (int i = 0; i < 100; i++) {
-            view(7, "/mine", "/mine.css");
-            site.pass(60);
-        }
-        assertEquals(List.of(), site.fetched);
-        assertEquals(Decision.ONE_CLIENT, forecast("/mine").decision());
-    }
-
-    @Test
-    void refreshesEndWhenVisitorsLeave() {
-        earn(2_000);
-        visit("/", 1_000, 10);
-        site.pass(30 * 86_400);
-        assertEquals(Double.POSITIVE_INFINITY, site.warmer().nextTimer());
-        assertTrue(site.fetched.size() > 17 && site.fetched.size() <= 17 + 100);
-    }
-
-    @Test
-    void collapsedRequestsEarnNoBudget() {
-        site.proveForecasts("origin");
-        site.latency = 1;
-        visit("/", 1_000, 0);
-        site.pass(86_400);
-        assertEquals(1, site.stats().without().originRequests());
-        assertEquals(List.of(), site.fetched);
-    }
-
-    @ParameterizedTest
-    @ValueSource(doubles = {-3_600, 1, 3_600})
-    void hitsOnAnotherVariantEarnNoBudget(double lifetime) {
-        site.otherLifetimes = new double[] {lifetime};
-        SimulatedCluster cold = new SimulatedCluster(1, LIFETIME, 0);
-        cold.otherLifetimes = site.otherLifetimes;
-        earn(40);
-        for (int i = 0; i < 200; i++) {
-            for (SimulatedCluster each : List.of(site, cold)) {
-                each.get(new Request("/", "origin", 7, Role.PAGE, false, FetchCost.DEFAULT), 1);
-                each.get("/", i);
-                each.pass(11);
-            }
-        }
-        assertFalse(site.fetched.isEmpty());
-        assertEquals(40 + cold.originRequests, site.stats().without().originRequests());
-        assertEquals(0, visit("/", 100, 60), "the wanted variant stays fresh");
-    }
-
-    @Test
-    void hitsEarnNoBudgetWhilePrefetchingIsDisabled() {
-        earn(40);
-        visit("/", 10, 60);
-        long earned = site.stats().without().originRequests();
-        site.isRouteOff = true;
-        assertEquals(0, visit("/", 100, 1));
-        assertEquals(earned, site.stats().without().originRequests());
-    }
-
-    @Test
-    void oneClientCannotFlushTheTable() {
-        visit("/", 2, 1);
-        String path = "/" + "x".repeat(500);
-        for (int i = 0; i < 11_000; i++) {
-            site.get(path + i, 7);
-        }
-        assertNull(site.warmer().forecast(path + 0, site.now));
-        assertNotNull(site.warmer().forecast("/", site.now));
-    }
-
-    @Test
-    void budgetOfZeroFetchesNothing() {
-        earn(400);
-        site.warmer().setBudget(0);
-        visit("/", 100, 60);
-        assertEquals(List.of(), site.fetched);
-        assertEquals(Decision.OFF, forecast("/").decision());
-    }
-
-    @Test
-    void originsHaveTheirOwnBudgets() {
-        site.proveForecasts("other");
-        earn(400);
+    void aPageThatVisitorsKeepRenewingIsNotPrefetched() {
         for (int i = 0; i < 20; i++) {
-            site.get(new Request("/", "other", ++lastClient, Role.PAGE, false, FetchCost.DEFAULT));
-            site.pass(60);
+            visit("/", PERSON);
+            site.pass(3 * HOUR);
         }
-        assertEquals(List.of(), site.fetched);
-        assertEquals(
-                List.of("origin", "other"),
-                site.warmer().stats().stream().map(OriginStats::origin).toList());
+        assertThat(prefetched()).isEmpty();
     }
 
     @Test
-    void spareBudgetIsNotSpentOnUnlikelyVisits() {
-        earn(2_000);
-        site.pass(86_400);
-        visit("/", 100, 3 * LIFETIME);
-        assertThat(site.fetched).isEmpty();
-        assertThat(forecast("/").chance()).isBetween(.2, Warmer.MIN_CHANCE);
-        assertEquals(Decision.UNLIKELY, forecast("/").decision());
-    }
-
-    @Test
-    void unlikelyObjectsAreNotFetchedAfterAPurge() {
-        earn(400);
-        site.pass(86_400);
-        visit("/", 2, 11);
-        site.purge();
-        site.pass(2);
-        assertThat(site.fetched).isEmpty();
-    }
-
-    @Test
-    void filesThatFewViewsNeedAreNotFetchedWithTheirPage() {
-        earn(400);
-        site.pass(86_400);
-        for (int client = 0; client < 60; client++) {
-            view(client, "/page", "/always.css");
-            if (client % 3 == 0) {
-                view(client, "/sometimes.png");
-            }
-            if (client == 20) {
-                site.fetched.clear();
-            }
-            site.pass(10 * LIFETIME);
+    void oneClientCannotHaveAPageRefreshed() {
+        for (int i = 0; i < 5; i++) {
+            site.visit("/mine", 7, PERSON);
+            site.pass(HOUR);
         }
-        assertThat(site.fetched).containsOnly("/always.css");
+        site.edit();
+        site.pass(DAY);
+        assertThat(prefetched()).isEmpty();
     }
 
-    /** Makes new pages look popular, although no client returns to them once they have expired. */
-    private void visitInBursts(int pages) {
-        for (int page = 0; page < pages; page++) {
-            visit("/burst-" + lastClient, 50, 11);
+    @Test
+    void afterAnEditPeopleComeBeforeScriptsAndScriptsBeforeCrawlers() {
+        makeKnown(List.of("/crawled", "/scripted", "/read", "/popular"));
+        for (int i = 0; i < 4; i++) {
+            visitAll(List.of("/crawled"), CRAWLER);
+            visitAll(List.of("/scripted"), SCRIPT);
+            visitAll(i == 0 ? List.of("/read", "/popular") : List.of("/popular"), PERSON);
         }
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/popular", "/read", "/scripted", "/crawled");
     }
 
     @Test
-    void forecastsThatNeverComeTrueCostNothing() {
-        visitInBursts(50);
-        visit("/", 50, 11);
-        assertThat(site.fetched).isEmpty();
-        assertEquals(Decision.UNPROVEN, forecast("/").decision());
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {10, 60})
-    void hitsJustBeforeExpirationDoNotCountAsFailedForecasts(int lifetime) {
-        site = new SimulatedCluster(1, lifetime, .25);
-        site.latency = .1;
-        int visitsPerLifetime = 20 * lifetime;
-        visit("/", 20 * visitsPerLifetime, .05);
-        assertThat(visit("/", 3 * visitsPerLifetime, .05)).isZero();
+    void pagesThatOnlyCrawlersKnowAreRankedByTheirRequests() {
+        makeKnown(List.of("/rare", "/linked"));
+        visitAll(List.of("/linked"), CRAWLER);
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/linked", "/rare");
     }
 
     @Test
-    void refreshesStopWhenForecastsFailAndResumeWhenTheyComeTrue() {
-        site.warmer().setBudget(100);
-        visit("/", 200, LIFETIME / 2 + 1);
-        assertThat(site.fetched).isNotEmpty();
-        visitInBursts(200);
-        site.fetched.clear();
-        visitInBursts(20);
-        assertThat(site.fetched).isEmpty();
-        visit("/", 400, LIFETIME / 2 + 1);
-        assertThat(visit("/", 20, LIFETIME / 2 + 1)).isZero();
+    void aSlowOriginRestsForAsLongAsEachRefreshTook() {
+        makeKnown(pages("/", 5));
+        site.renderSeconds = 3;
+        site.edit();
+        site.pass(60);
+        double first = site.prefetches.getFirst().time();
+        assertThat(site.prefetches.stream().map(each -> each.time() - first))
+                .containsExactly(0.0, 6.0, 12.0, 18.0, 24.0);
     }
 
     @Test
-    void wrongForecastsForOtherPagesDoNotStopRefreshesOfTheMostPopular() {
-        site.get("/", 1);
-        site.pass(86_400);
-        // The page becomes popular too quickly to earn a record for less certain forecasts.
-        visit("/", 3_000, 11);
-        int waits = 0;
-        for (int i = 0; i < 1_000; i++) {
-            for (int page = 0; page < 20; page++) {
-                site.get("/burst-" + i / 50 + "-" + page, ++lastClient);
-            }
-            waits += visit("/", 1, 11);
+    void fastRefreshesNeitherRestNorGiveWayToRequestsForFiles() {
+        makeKnown(pages("/", 5));
+        site.edit();
+        var file = new Visit("/a.png", "origin", 1, Visit.Role.FILE, false);
+        for (int i = 0; i < 8; i++) {
+            warmer().missed(file, site.now);
+            site.pass(.5);
         }
-        assertThat(waits).isZero();
-        assertThat(site.fetched).containsOnly("/");
+        assertThat(prefetched()).hasSize(5);
     }
 
     @Test
-    void refillsStopIfPurgesComeFasterThanVisits() {
-        site = new SimulatedCluster(1, 86_400, 100);
-        for (int i = 0; i < 60; i++) {
-            visit("/" + i % 30, 1, 1);
-        }
-        for (int purge = 0; purge < 10; purge++) {
-            site.purge();
-            site.pass(10);
-        }
-        assertThat(site.fetched).hasSize(30);
-    }
-
-    @Test
-    void skipsAFailingOriginUntilItServesAVisitor() {
-        earn(400);
-        for (int i = 0; i < 10; i++) {
-            visit("/" + i, 3, 11);
-        }
-        site.isOriginDown = true;
-        site.pass(10 * LIFETIME);
-        assertEquals(3, site.fetched.size());
-
-        site.isOriginDown = false;
-        visit("/9", 10, LIFETIME / 10);
-        assertEquals(4, site.fetched.size());
-        assertEquals("/9", site.fetched.getLast());
-    }
-
-    @Test
-    void forbiddenAndEvictedObjectsAreNotRefreshed() {
-        earn(400);
-        visit("/evicted", 10, 11);
-        site.nodes.getFirst().expires.remove("/evicted");
-        site.pass(LIFETIME);
-        visit("/forbidden", 10, 11);
-        site.nodes.getFirst().isForbidden = true;
-        site.pass(LIFETIME);
-        assertEquals(List.of(), site.fetched);
-    }
-
-    @Test
-    void sharedRefreshEarnsBudgetOnce() {
-        site = new SimulatedCluster(3, LIFETIME, .25);
-        site.latency = .1;
-        earn(300);
-        visit("/", 600, 10);
-        assertFalse(site.fetched.isEmpty());
-        assertTrue(site.stats().without().originRequests() <= site.originRequests);
-    }
-
-    @Test
-    void threeNodesRefreshAnObjectOnce() {
-        site = new SimulatedCluster(3, LIFETIME, .25);
-        site.latency = .1;
-        earn(300);
-        visit("/", 600, 10);
-        long before = site.originRequests;
-        assertEquals(0, visit("/", 600, 10));
-        assertEquals(10.5, (double) (site.originRequests - before), .5);
-    }
-
-    @Test
-    void refetchesPopularObjectsFirstAfterAPurge() {
-        site = new SimulatedCluster(1, 86_400, .25);
-        earn(6);
-        visit("/rare", 2, 11);
-        visit("/popular", 20, 11);
-        visit("/common", 10, 11);
-        site.nodes.getFirst().expires.clear();
-        site.warmer().purgedMany(site.now);
-        site.pass(2);
-        assertEquals(List.of("/popular", "/common"), site.fetched);
-    }
-
-    @Test
-    void purgedKeyIsFetchedAgain() {
-        earn(40);
-        visit("/", 10, 11);
-        site.nodes.getFirst().expires.clear();
-        site.warmer().purged("/", site.now);
-        site.pass(2);
-        assertEquals(0, visit("/", 1, 0));
-        assertEquals(1, site.fetches.of(WarmedCache.Reason.PURGE));
-    }
-
-    @Test
-    void atMostSixteenFetchesRunAtAnOrigin() {
-        earn(400);
+    void refreshesGiveWayToVisitorsButDoNotStarve() {
+        makeKnown(pages("/", 40));
+        site.edit();
         for (int i = 0; i < 120; i++) {
-            visit("/" + i % 40, 1, .3);
+            visit("/missing-" + i, PERSON);
+            site.pass(.5);
         }
-        site.latency = 10;
-        site.nodes.getFirst().expires.clear();
-        site.warmer().purgedMany(site.now);
-        site.pass(2);
-        assertEquals(16, site.fetched.size());
-        assertTrue(site.warmer().hasBacklog());
-        site.pass(30);
-        assertEquals(40, site.fetched.size());
-        assertFalse(site.warmer().hasBacklog());
-    }
-
-    @Test
-    void pageRequestPrefetchesStaleSubresources() {
-        view(1, "/page", "/a.css", "/b.png");
-        view(2, "/page", "/a.css", "/b.png");
-        site.pass(86_400);
-        earn(40);
-        site.fetched.clear();
-        site.warmer()
-                .requested(
-                        new Request("/page", "origin", 3, Role.PAGE, true, FetchCost.DEFAULT),
-                        site.now);
-        assertEquals(List.of(), site.fetched, "for a crawler");
-        site.warmer()
-                .requested(
-                        new Request("/page", "origin", 4, Role.PAGE, false, FetchCost.DEFAULT),
-                        site.now);
-        assertEquals(List.of("/a.css", "/b.png"), site.fetched);
-    }
-
-    @Test
-    void singleClientCannotChangeAPagesSubresources() {
-        view(1, "/page", "/a.css");
-        view(2, "/page", "/a.css");
-        view(4, "/page", "/a.css");
-        view(3, "/other", "/large.png");
-        for (int i = 0; i < 500; i++) {
-            view(7, "/page", "/large.png", "/junk-" + i + ".png");
-            site.pass(11);
-        }
-        for (int i = 0; i < 500; i++) {
-            view(8, i == 0 ? "/page" : "/flood-" + i + ".png");
-        }
-        assertEquals(List.of("/a.css"), forecast("/page").files());
-    }
-
-    @Test
-    void dropsTheOldestObjectsAtItsLimit() {
-        Response response = new Response(Source.ORIGIN, 60, 60, 0);
-        String path = "/" + "x".repeat(500);
-        for (int i = 0; i < 11_000; i++) {
-            site.warmer()
-                    .served(
-                            new Request(path + i, "o", i, Role.OTHER, false, FetchCost.DEFAULT),
-                            response,
-                            0);
-        }
-        assertNull(site.warmer().forecast(path + 0, 0));
-        assertNotNull(site.warmer().forecast(path + 10_999, 0));
+        assertThat(prefetched()).hasSizeBetween(4, 6);
+        site.pass(60);
+        assertThat(prefetched()).hasSize(40);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "https://a.example/, true, PAGE",
-        "https://a.example/index.html?file=a.css, true, PAGE",
-        "https://a.example/a.CSS?v=1.2, true, FILE",
-        "https://a.example/a.css, false, OTHER",
-        "?, true, PAGE"
-    })
-    void guessesTheRole(String key, boolean hasReferrer, Role role) {
-        assertEquals(role, Role.guess(key, hasReferrer));
+    @CsvSource({"true, .5", "false, 15"})
+    void anOriginThatRefusesOrStrugglesIsAskedOnceAnHour(boolean refuses, double renderSeconds) {
+        makeKnown(pages("/", 60));
+        site.isRefusingPrefetches = refuses;
+        site.renderSeconds = renderSeconds;
+        site.edit();
+        site.pass(2 * HOUR);
+        assertThat(prefetched()).hasSize(9);
+        site.pass(5 * HOUR);
+        assertThat(prefetched()).hasSize(14);
+
+        site.isRefusingPrefetches = false;
+        site.renderSeconds = .5;
+        site.pass(HOUR);
+        assertThat(site.isWarm("/59")).isTrue();
     }
 
     @Test
-    void boundsSingleClientObjectsButCountsASecondClient() {
-        for (int i = 0; i < 5_000; i++) {
-            site.get("/" + i, 7);
-            site.pass(1);
-        }
-        assertThat(site.warmer().forecast("/2000", site.now)).isNull();
-
-        site.get("/1", 7);
-        site.get("/2", 8);
-        site.pass(site.latency + 1);
-
-        assertThat(forecast("/1").decision()).isEqualTo(Decision.ONE_CLIENT);
-        assertThat(forecast("/2").decision()).isNotEqualTo(Decision.ONE_CLIENT);
+    void aPageWhoseRefreshFailsTwiceIsLeftAloneUntilAVisitorGetsIt() {
+        makeKnown(List.of("/deleted"));
+        site.isRefusingPrefetches = true;
+        site.edit();
+        site.pass(DAY);
+        assertThat(prefetched()).hasSize(2);
+        assertThat(decision("/deleted")).isEqualTo(Decision.NOT_CACHEABLE);
+        visit("/deleted", PERSON);
+        assertThat(decision("/deleted")).isEqualTo(Decision.KEPT_WARM);
     }
 
     @Test
-    void aNewOriginDisplacesTheLeastRecentlyUsedOrigin() {
-        for (int i = 0; i < 1_024; i++) {
-            site.get(new Request("/" + i, "old-" + i, 1, Role.PAGE, false, site.cost));
-            site.pass(1);
-            site.get(new Request("/0", "old-0", 1, Role.PAGE, false, site.cost));
+    void aServerErrorForAVisitorPausesTheRefreshes() {
+        makeKnown(List.of("/"));
+        site.edit();
+        warmer().failed(new Visit("/", "origin", 1, Visit.Role.PAGE, false), site.now);
+        site.pass(59);
+        assertThat(prefetched()).isEmpty();
+        site.pass(2);
+        assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void aServerErrorAtAnUnknownUrlPausesNothing() {
+        makeKnown(List.of("/"));
+        site.edit();
+        var scan = new Visit("/scan", "origin", 1, Visit.Role.PAGE, false);
+        warmer().failed(scan, site.now);
+        site.pass(2);
+        assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void aPageCountsAsWarmAsSoonAsItIsRefreshed() {
+        makeKnown(pages("/", 3));
+        site.edit();
+        site.pass(10);
+        assertThat(warmer().stats().warmPages()).isEqualTo(3);
+    }
+
+    @Test
+    void nothingIsRefreshedWhileWarmingIsOffOrTheNodeIsNotReady() {
+        makeKnown(List.of("/"));
+        warmer().setAllowance(0);
+        site.edit();
+        site.pass(HOUR);
+        assertThat(decision("/")).isEqualTo(Decision.OFF);
+        warmer().setAllowance(HOUR);
+        site.isReady = false;
+        warmer().advance(site.now);
+        site.pass(HOUR);
+        assertThat(prefetched()).isEmpty();
+        site.isReady = true;
+        site.pass(1);
+        assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void withoutWarmOnlyLikelyPagesAreRefreshed() {
+        site.keepsPagesWarm = false;
+        makeKnown(List.of("/quiet", "/popular"));
+        for (int i = 0; i < 20; i++) {
+            visitAll(List.of("/popular"), PERSON);
         }
 
-        visit("/", 200, LIFETIME / 10);
-        assertEquals(0, visit("/", 200, LIFETIME / 10));
-        assertThat(site.warmer().stats()).hasSize(1_024);
-        assertNotNull(site.warmer().forecast("/0", site.now));
-        assertNull(site.warmer().forecast("/1", site.now));
+        site.edit();
+        site.pass(10);
+
+        assertThat(prefetched()).containsExactly("/popular");
+        assertThat(decision("/popular")).isEqualTo(Decision.REFRESH);
+        assertThat(decision("/quiet")).isEqualTo(Decision.UNLIKELY);
+    }
+
+    @Test
+    void aPageThatNobodyRequestsForAMonthIsForgotten() {
+        makeKnown(List.of("/"));
+        site.pass(31 * DAY);
+        site.prefetches.clear();
+
+        site.pass(DAY);
+
+        assertThat(prefetched()).isEmpty();
+        assertThat(warmer().nextTimer()).isInfinite();
+    }
+
+    @Test
+    void editsThatDiscardItsRefreshesAreNotHeldAgainstAPage() {
+        makeKnown(List.of("/"));
+        site.renderSeconds = 3;
+        site.edit();
+        for (int i = 1; i <= 2; i++) {
+            while (prefetched().size() < i) {
+                site.pass(1);
+            }
+            site.edit();
+        }
+
+        site.pass(20);
+
+        assertThat(site.isWarm("/")).isTrue();
+    }
+
+    @Test
+    void onASiteThatIsEditedAllDayTheReserveKeepsTheBestPagesWarm() {
+        makeKnown(pages("/", 900));
+        visitAll(List.of("/899"), PERSON);
+
+        for (int hour = 0; hour < 48; hour++) {
+            site.edit();
+            site.pass(HOUR);
+            assertThat(site.isWarm("/899")).as("after hour %d", hour).isTrue();
+        }
+
+        assertThat(site.busiestDay()).isBetween(.8 * HOUR, HOUR);
+        assertThat(decision("/898")).isEqualTo(Decision.NO_ALLOWANCE);
+    }
+
+    @Test
+    void aQuickRefreshCountsAsHalfASecond() {
+        site.renderSeconds = .01;
+        makeKnown(pages("/", 40));
+
+        site.edit();
+        site.pass(60);
+
+        assertThat(warmer().stats().spentSeconds()).containsEntry("origin", 20.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, .1, 0", "1, 3, 2", "3, 3, 0", "3, 3, 2", "3, .1, 2"})
+    void noDayTakesMoreThanAnHourOfTheOrigin(int nodes, double renderSeconds, int restarts)
+            throws IOException {
+        site = new SimulatedSite(nodes, new RateForecaster());
+        site.renderSeconds = renderSeconds;
+        var random = new Random(nodes + restarts);
+        makeKnown(pages("/", 900));
+        for (int i = 0; i < 4_000; i++) {
+            site.pass(random.nextExponential() * DAY / 1_000);
+            String key = "/" + (int) Math.pow(900, random.nextDouble());
+            site.visit(key, random.nextInt(2_000), random.nextInt(4) == 0 ? PERSON : CRAWLER);
+            // The first days are calm, so that an allowance that could be saved up would show.
+            if (i > 2_000 && random.nextInt(1_000) < 30) {
+                site.edit();
+            }
+            var node = site.nodes.get(random.nextInt(nodes));
+            if (random.nextInt(1_000) < restarts) {
+                node.restart();
+            } else if (random.nextInt(1_000) < restarts) {
+                node.crash();
+            }
+        }
+
+        assertThat(site.busiestDay()).isBetween(.75 * HOUR, HOUR);
+    }
+
+    @Test
+    void aClusterRefreshesEachPageOnce() {
+        site = new SimulatedSite(3, new RateForecaster());
+        List<String> pages = pages("/", 10);
+        for (int round = 0; round < 6; round++) {
+            for (String page : pages) {
+                visit(page, CRAWLER);
+            }
+            site.pass(1_800);
+        }
+        site.pass(10 * HOUR);
+        assertThat(prefetched()).containsExactlyInAnyOrderElementsOf(pages);
+        site.prefetches.clear();
+        site.edit();
+        site.pass(HOUR);
+        assertThat(prefetched()).containsExactlyInAnyOrderElementsOf(pages);
+    }
+
+    @Test
+    void aRestartKeepsTheRanking() throws IOException {
+        makeKnown(List.of("/crawled", "/read", "/popular"));
+        visitAll(List.of("/read", "/popular"), PERSON);
+        visitAll(List.of("/popular"), PERSON);
+        site.nodes.getFirst().restart();
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/popular", "/read", "/crawled");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restartsDoNotBringBackSpentTime(boolean isCrash) throws IOException {
+        site.renderSeconds = 1;
+        makeKnown(pages("/", 50));
+
+        // Each run is much shorter than the interval between two regular saves.
+        for (int i = 0; i < 200; i++) {
+            site.edit();
+            site.pass(40);
+            if (isCrash) {
+                site.nodes.getFirst().crash();
+            } else {
+                site.nodes.getFirst().restart();
+            }
+        }
+
+        assertThat(site.busiestDay()).isBetween((isCrash ? .5 : .9) * HOUR, HOUR);
+        assertThat(site.nodes.getFirst().saves).isLessThan(prefetched().size() / 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 200_000})
+    void inventedUrlsNeitherDisplaceTheSitesPagesNorRaiseTheAllowance(int clients) {
+        List<String> pages = pages("/real-", 50);
+        makeKnown(pages);
+        visitAll(pages, CRAWLER);
+        for (int i = 0; i < 200_000; i++) {
+            site.visit("/invented-" + i / 2, 1_000_000 + i % clients, SCRIPT);
+        }
+        site.pass(300);
+        assertThat(warmer().stats().pages()).isLessThan(clients == 2 ? 1_100 : 18_000);
+        site.edit();
+        site.pass(HOUR);
+        assertThat(prefetched()).startsWith(pages.toArray(String[]::new));
+        assertThat(site.busiestDay()).isLessThanOrEqualTo(HOUR);
     }
 }

@@ -68,9 +68,7 @@ final class Evaluation {
     }
 
     private long countWaits(Requests requests, int from) {
-        Histories histories = new Histories(requests.keys());
-        // Timers refer to History objects, so each key must always map to the same instance. The
-        // table alone would not ensure that, because it packs old histories and returns copies.
+        Histories histories = new Histories();
         Map<Integer, History> byKey = new HashMap<>();
         long waits = 0;
         for (int request = 0; request < requests.size(); request++) {
@@ -86,7 +84,7 @@ final class Evaluation {
                 }
             }
             int key = requests.key(request);
-            History history = byKey.computeIfAbsent(key, histories::of);
+            History history = byKey.computeIfAbsent(key, _ -> histories.create());
             history.request(now, requests.client(request), requests.isCrawler(request));
             history.setLifetime(lifetime);
             if (!fresh.get(key)) {

@@ -1,5 +1,7 @@
 package io.neurocache.trainer;
 
+import java.util.Map;
+import java.util.HashMap;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import java.util.ArrayList;
@@ -48,10 +50,11 @@ final class Visits {
         long[] factsByRequest = new long[requests.size()];
         int[] earlierByRequest = new int[requests.size()];
         List<Integer> beginnings = new ArrayList<>();
-        Histories histories = new Histories(requests.keys());
+        Histories histories = new Histories();
+        Map<Integer, History> byKey = new HashMap<>();
         for (int request = 0; request < requests.size(); request++) {
             double now = requests.time(request) * variation.slowness();
-            History history = histories.of(requests.key(request));
+            History history = byKey.computeIfAbsent(requests.key(request), _ -> histories.create());
             long before = history.visitCount();
             long client = variation.hasClients() ? requests.client(request) : 0;
             history.request(now, client, requests.isCrawler(request));

@@ -53,7 +53,7 @@ class TrainerMainTest {
 
         assertExit(Program.OK, "neuroctl predict activate " + model, exit);
         assertThat(progress).contains("training GPT-2 [###############               ]  50%");
-        History history = new Histories(1).of(1);
+        History history = new Histories().create();
         try (GptForecaster forecaster = GptForecaster.load(ModelFile.read(model))) {
             double afterFirst = 0;
             double afterSecond = 0;

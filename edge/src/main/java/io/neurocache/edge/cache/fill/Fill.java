@@ -5,7 +5,6 @@ import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
-import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
 import io.neurocache.edge.cache.fill.FillOutcome.NotStored;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
@@ -188,9 +187,6 @@ final class Fill implements OriginListener {
 
     /** How much of the object is requested, or null until the fill has started. */
     private @Nullable FetchScope scope;
-
-    /** Whether a response has arrived that counts as cacheable. */
-    private boolean isCacheable;
 
     private @Nullable PatientTimeout deadline;
     private @Nullable PatientTimeout briefWaitTimer;
@@ -623,7 +619,6 @@ final class Fill implements OriginListener {
         Received received = receive(head, bodyLength);
         var facts = new CurrentFacts(received);
         ResponsePlan plan = ResponseRules.decide(request, received, facts);
-        isCacheable = plan.isCacheable();
         if (!plan.mayResume()) {
             call.forbidResuming();
         }
@@ -1087,7 +1082,6 @@ final class Fill implements OriginListener {
 
         transitionTo(closed);
         charge.close();
-        announce(new Ended(closed.outcome(), closed.bodyBytes(), isCacheable));
         if (briefWaitTimer != null) {
             briefWaitTimer.cancel();
         }

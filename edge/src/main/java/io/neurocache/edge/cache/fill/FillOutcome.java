@@ -4,7 +4,6 @@ import io.neurocache.edge.cache.upstream.Coverage;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheObserver;
 import org.jspecify.annotations.Nullable;
 
@@ -69,15 +68,6 @@ public sealed interface FillOutcome {
 
     /** The complete response was not published, because of a concurrent purge or PUT. */
     record Superseded() implements FillOutcome {}
-
-    /**
-     * The fill has ended. This is the last outcome of every fill.
-     *
-     * @param source as in {@link FillState.Closed#outcome}
-     * @param bodyBytes the number of body bytes that arrived
-     * @param wasCacheable whether a response has arrived that counts as cacheable
-     */
-    record Ended(Outcome source, long bodyBytes, boolean wasCacheable) implements FillOutcome {}
 
     /** What a fill was doing when its upstream failed. */
     enum Stage {

@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.fill;
 
-import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
 import io.neurocache.edge.cache.fill.FillOutcome.NotStored;
 import io.neurocache.edge.cache.fill.FillOutcome.Outgrown;
@@ -17,17 +16,14 @@ import io.neurocache.edge.cache.fill.ResponsePlan.Pass;
 import io.neurocache.edge.cache.fill.ResponsePlan.RequestWhole;
 import io.neurocache.edge.cache.fill.ResponsePlan.ServeStale;
 import io.neurocache.edge.cache.fill.ResponsePlan.Store;
-import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
-import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.OriginError;
@@ -57,12 +53,7 @@ public final class FillReports implements FillOutcome.Observer {
     @Override
     public void learn(FillRequest request, long startMillis, FillOutcome outcome) {
         switch (outcome) {
-            case Responded responded -> {
-                if (responded.plan().isCacheable() && !responded.source().isPeerCache()) {
-                    forwarded(request, startMillis, /* isCacheable= */ true);
-                }
-                planned(request, startMillis, responded);
-            }
+            case Responded responded -> planned(request, startMillis, responded);
             case Failed(var failure, var stage, _) -> {
                 // It is normal that a peer no longer has an object that this node wants to copy.
                 if (!(request.source() instanceof FillSource.Holders)) {
@@ -76,13 +67,6 @@ public final class FillReports implements FillOutcome.Observer {
             case NotStored(var reason) -> notStored(request.key(), reason);
             case Superseded() -> counters.superseded.increment();
             case Unread(), Outgrown() -> {}
-            case Ended(var source, long bodyBytes, boolean wasCacheable) -> {
-                if (source == Outcome.MISS && wasCacheable) {
-                    transferred(request, bodyBytes);
-                } else if (source == Outcome.MISS) {
-                    forwarded(request, startMillis, /* isCacheable= */ false);
-                }
-            }
         }
     }
 
@@ -113,32 +97,6 @@ public final class FillReports implements FillOutcome.Observer {
             counters.overAllowance.increment();
         } else if (reason == Storability.Reason.NOT_ADMITTED) {
             counters.notAdmitted.increment();
-        }
-    }
-
-    /** Notifies the observer that a request was sent to the origin. Prefetches are not reported. */
-    private void forwarded(FillRequest request, long startMillis, boolean isCacheable) {
-        Route route = request.client().route();
-        if (route != null && !request.isPrefetch()) {
-            long tookMillis = clock.millis() - startMillis;
-            if (request.firstHop() == Hop.OWNER) {
-                observer.forwarded(request.key(), route, tookMillis, isCacheable);
-            } else {
-                observer.forwardedForPeer(request.key());
-            }
-        }
-    }
-
-    /**
-     * Notifies the observer of the body size for a request that {@link #forwarded} has reported.
-     */
-    private void transferred(FillRequest request, long bodyBytes) {
-        Route route = request.client().route();
-        if (route != null
-                && !request.isPrefetch()
-                && request.firstHop() == Hop.OWNER
-                && bodyBytes > 0) {
-            observer.transferred(request.key(), route, bodyBytes);
         }
     }
 

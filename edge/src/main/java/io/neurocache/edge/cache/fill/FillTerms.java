@@ -98,7 +98,7 @@ public record FillTerms(
                     RECOGNITION,
                     HEALTH ->
                     Joining.SHARES;
-            case PREFETCH, REFRESH, PAGE_FILES, REFILL -> Joining.WAITS_BRIEFLY;
+            case PREFETCH, REFRESH -> Joining.WAITS_BRIEFLY;
             case READ_AHEAD -> Joining.SHARES_SUCCESS;
         };
     }

@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.fill;
 
-import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
 import io.neurocache.edge.cache.fill.FillOutcome.NotStored;
 import io.neurocache.edge.cache.fill.FillOutcome.Outgrown;
@@ -45,7 +44,7 @@ public record HintLearner(KeyHints hints) implements FillOutcome.Observer {
                 }
             }
             case Published _ -> hints.stored(request.key());
-            case NotStored _, Superseded _, Ended _ -> {}
+            case NotStored _, Superseded _ -> {}
         }
     }
 

@@ -12,17 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param decision what the sharing rules say about the response, or null if the response says
  *     nothing about other requests for its URL
- * @param isCacheable whether the response is counted as cacheable, even if it is not stored now
  * @param mayResume whether another upstream may supply the rest of an interrupted body
  */
-record ResponsePlan(
-        Step step,
-        SharingRules.@Nullable Decision decision,
-        boolean isCacheable,
-        boolean mayResume) {
+record ResponsePlan(Step step, SharingRules.@Nullable Decision decision, boolean mayResume) {
     /** Returns the plan for a response that the sharing rules have not judged. */
     static ResponsePlan of(Step step) {
-        return new ResponsePlan(step, null, /* isCacheable= */ false, /* mayResume= */ true);
+        return new ResponsePlan(step, null, /* mayResume= */ true);
     }
 
     /** The action that a plan calls for. */

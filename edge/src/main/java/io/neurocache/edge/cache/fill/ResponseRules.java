@@ -196,10 +196,7 @@ final class ResponseRules {
             step = new Freshen(updated.head(), isDoubted, next);
         }
         return new ResponsePlan(
-                step,
-                updated == null ? null : updated.decision(),
-                /* isCacheable= */ true,
-                /* mayResume= */ true);
+                step, updated == null ? null : updated.decision(), /* mayResume= */ true);
     }
 
     /** Returns whether the initiator's own request can follow the one that the fill has sent. */
@@ -286,11 +283,7 @@ final class ResponseRules {
         var store = new Store(storable, isSliced ? Form.SLICED : Form.RECEIVED);
         // The origin's answer to this visitor must not become part of a peer's copy.
         boolean mayResume = terms.allowStoringFrom(request.sender());
-        return new ResponsePlan(
-                place(store, terms, request, received, facts),
-                decision,
-                /* isCacheable= */ true,
-                mayResume);
+        return new ResponsePlan(place(store, terms, request, received, facts), decision, mayResume);
     }
 
     /**
@@ -310,8 +303,7 @@ final class ResponseRules {
         }
         Reason obstacle = facts.whyNotRefetch(storable, received.bodyLength());
         return obstacle == null
-                ? new ResponsePlan(
-                        new RequestWhole(), null, /* isCacheable= */ true, /* mayResume= */ true)
+                ? ResponsePlan.of(new RequestWhole())
                 : unstored(obstacle, null, request, received, facts);
     }
 
@@ -377,7 +369,6 @@ final class ResponseRules {
         return new ResponsePlan(
                 handOver(reason, request, received, facts),
                 decision,
-                reason == Reason.OVER_ALLOWANCE || reason == Reason.FIRST_VISIT,
                 // Resuming would repeat the visitor's request for a response that is meant only for
                 // that visitor.
                 request.terms().isImpersonal() || reason == Reason.OVER_ALLOWANCE);

@@ -26,7 +26,9 @@ import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -71,7 +73,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
 
-    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0, 0, 0);
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0);
 
     /**
      * The maximum number of queued manual prefetches. Additional prefetches are dropped, and their
@@ -152,8 +154,8 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     }
 
     @Override
-    public boolean fetchesFromOrigin(String key) {
-        CacheRequest request = upstreams.hasPeers() ? named(key, VaryKey.ANY) : null;
+    public boolean fetchesFromOrigin(String key, String variant) {
+        CacheRequest request = upstreams.hasPeers() ? request(key, variant) : null;
         return request == null
                 || upstreams
                         .path(
@@ -164,38 +166,25 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     }
 
     @Override
-    public long keyHash(String key) {
-        return store.slab().keyHash(CacheKey.bytes(key));
-    }
-
-    @Override
-    public State state(String key, long variant) {
+    public Copy inspect(String key, String variant) {
         CacheRequest request = request(key, variant);
-        if (request == null || isLimited(request)) {
-            return State.FORBIDDEN;
+        Route route = request == null ? null : request.route();
+        if (request == null || route == null) {
+            return new Copy(State.FORBIDDEN, 0, false, false);
         }
+        boolean isWarm = route.mayPrefetch() && route.get(RouteKey.PREFETCH) == Prefetch.WARM;
+        if (!mayAskOrigin(request) || !route.mayRefresh(key)) {
+            return new Copy(State.FORBIDDEN, 0, isWarm, false);
+        }
+        boolean isBusy = !upstreams.origins().hasSpareSlot(request.group());
         try (ObjectRef object = stored.acquire(request)) {
-            if (object == null) {
-                return State.ABSENT;
-            }
-            return state(key, object);
+            State state = object == null ? State.ABSENT : state(key, object);
+            long freshMillis =
+                    object != null && state == State.FRESH
+                            ? Expiry.freshMillis(freshness(key, object), clock.millis())
+                            : 0;
+            return new Copy(state, freshMillis, isWarm, isBusy);
         }
-    }
-
-    @Override
-    public long bodyBytes(String key, long variant) {
-        CacheRequest request = request(key, variant);
-        try (ObjectRef object = request == null ? null : stored.acquire(request)) {
-            return object == null ? 0 : object.bodyLength();
-        }
-    }
-
-    /**
-     * Returns whether the origin is subject to {@code max-requests}. Objects from such origins are
-     * not refreshed, because a refresh could take capacity that a client needs.
-     */
-    private boolean isLimited(CacheRequest request) {
-        return upstreams.origins().isLimited(request.group());
     }
 
     private State state(String key, ObjectRef object) {
@@ -219,61 +208,55 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     }
 
     /**
-     * Returns a request for the given variant, falling back to the most recently stored variant.
-     * Returns null if the object may not be prefetched.
+     * Returns a request for the given variant, or for the most recently stored one if none is
+     * given. Returns null if the node cannot repeat the request that stored it.
      */
-    private @Nullable CacheRequest request(String key, long variant) {
-        CacheRequest usual = request(key, VaryKey.ANY);
-        if (usual == null) {
-            return null;
+    private @Nullable CacheRequest request(String key, String variant) {
+        String url = CacheKey.unconditional(key);
+        CacheRequest request = named(url, variant);
+        if (request != null && variant.isEmpty()) {
+            List<VaryKey> known = variants.varyKeys(key, request.routeIdentity());
+            SelectedVariant newest =
+                    StoredResponses.variant(known.isEmpty() ? VaryKey.ANY : known.getFirst());
+            if (!newest.isRefreshable()) {
+                return null;
+            }
+            request = newest.headers().isEmpty() ? request : named(url, newest.headers());
         }
-        List<VaryKey> known = variants.varyKeys(key, usual.routeIdentity());
-        VaryKey vary =
-                known.stream()
-                        .filter(each -> stored.variant(usual, each).id() == variant)
-                        .findFirst()
-                        .orElse(known.isEmpty() ? VaryKey.ANY : known.getFirst());
-        return vary.names().isEmpty()
-                ? usual
-                : StoredResponses.isRepeatable(vary) ? request(key, vary) : null;
+        return request != null && request.key().equals(key) ? request : null;
+    }
+
+    /** Like {@link #request}, but also returns null if the object may not be prefetched now. */
+    private @Nullable CacheRequest permitted(String key, String variant) {
+        CacheRequest request = request(key, variant);
+        return request != null && mayAskOrigin(request) && !isPartitioned() ? request : null;
     }
 
     /** Returns the headers with which to prefetch a variant. */
-    private static Fields fieldsFor(String key, VaryKey vary) {
+    private static Fields fieldsFor(String key, String variant) {
         Fields own = OwnRequest.fields(Purpose.PREFETCH, key);
         Fields.Builder fields = own.toBuilder();
-        for (int i = 0; i < vary.names().size(); i++) {
-            String name = vary.names().get(i);
-            String value = vary.values().get(i);
-            fields.remove(name);
-            if (!value.equals(VaryKey.ABSENT)) {
-                fields.add(name, value);
+        for (String line : variant.lines().toList()) {
+            String[] header = line.split(":", 2);
+            fields.remove(header[0]);
+            if (!header[1].equals(VaryKey.ABSENT)) {
+                fields.add(header[0], header[1]);
             }
         }
         return fields.setAll(own.without(line -> !line.isNamed("Sec-Purpose"))).build();
-    }
-
-    private @Nullable CacheRequest request(String key, VaryKey vary) {
-        CacheRequest request = named(key, vary);
-        return request != null
-                        && request.key().equals(key)
-                        && mayAskOrigin(request)
-                        && !isPartitioned()
-                ? request
-                : null;
     }
 
     /**
      * Returns a request for the given name, or null if the name is neither a valid URL nor a valid
      * key under {@code /cache/}.
      */
-    private @Nullable CacheRequest named(String name, VaryKey vary) {
+    private @Nullable CacheRequest named(String name, String variant) {
         String key = CacheKey.canonical(name);
         if (!key.chars().allMatch(c -> Tokens.isVisible(c) && c != '#')
                 || key.equals(CacheKey.ALL_PAGES)) {
             return null;
         }
-        Fields fields = fieldsFor(key, vary);
+        Fields fields = fieldsFor(key, variant);
         if (!CacheKey.isPage(key)) {
             var head =
                     new RequestHead("GET", "http", NO_SITE, CacheRequest.CACHE_PATH + key, fields);
@@ -296,22 +279,19 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     }
 
     @Override
-    public void refresh(
-            String key, long variant, @Nullable Mechanism mechanism, Consumer<Result> whenDone) {
+    public void refresh(String key, String variant, Purpose purpose, Consumer<Result> whenDone) {
         execute(loop -> {
-            CacheRequest request = request(key, variant);
-            if (request == null || isLimited(request)) {
+            CacheRequest request = permitted(key, variant);
+            if (request == null) {
                 whenDone.accept(NOTHING);
             } else {
                 long start = clock.millis();
                 statuses.put(request.key(), 0);
-                Purpose purpose =
-                        mechanism == null ? Purpose.PREFETCH : Purpose.of(mechanism).orElseThrow();
                 refresh(
                         request,
                         toFetch(request, purpose),
                         loop,
-                        (source, bytes) -> whenDone.accept(result(request, source, bytes, start)));
+                        (source, _) -> whenDone.accept(result(request, purpose, source, start)));
             }
         });
     }
@@ -325,7 +305,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
 
     @Override
     public boolean wantsCopy(String key) {
-        CacheRequest request = request(key, SelectedVariant.NONE.id());
+        CacheRequest request = permitted(key, "");
         if (request == null) {
             return false;
         }
@@ -340,7 +320,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     @Override
     public void copy(String key, List<Integer> holders, ObjLongConsumer<Outcome> whenDone) {
         execute(loop -> {
-            CacheRequest request = request(key, SelectedVariant.NONE.id());
+            CacheRequest request = permitted(key, "");
             if (request == null || invalidator.isUnsettled(key)) {
                 whenDone.accept(Outcome.HIT, 0);
                 return;
@@ -481,7 +461,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
         }
     }
 
-    private Result result(CacheRequest request, Outcome source, long bodyBytes, long startMillis) {
+    private Result result(CacheRequest request, Purpose purpose, Outcome source, long startMillis) {
         int status = Objects.requireNonNullElse(statuses.remove(request.key()), 0);
         SelectedVariant variant = stored.storedVariant(request);
         try (ObjectRef object = stored.acquire(request)) {
@@ -491,7 +471,10 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
                     || state(request.key(), object) != State.FRESH
                     || (source == Outcome.MISS
                             && object.head().freshness().responseTimeMillis() < startMillis)) {
-                return new Result(source, 0, 0, 0, 0, bodyBytes, status);
+                return new Result(source, 0, 0, status);
+            }
+            if (purpose == Purpose.REFRESH && source != Outcome.HIT) {
+                counters.mechanisms.expect(request.key(), Mechanism.REFRESH);
             }
             Freshness freshness = object.head().freshness();
             long lifetime =
@@ -500,9 +483,6 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
                     source,
                     Expiry.freshMillis(freshness, clock.millis()),
                     variant.isRefreshable() ? lifetime : 0,
-                    Expiry.staleMillis(freshness),
-                    variant.id(),
-                    bodyBytes,
                     status);
         }
     }
@@ -539,7 +519,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     }
 
     private void prefetch(String name, EventLoop loop) {
-        CacheRequest request = named(name, VaryKey.ANY);
+        CacheRequest request = named(name, "");
         if (request != null
                 && (request.route() == null ? upstreams.hasPeers() : mayAskOrigin(request))) {
             refresh(request, loop, (_, _) -> fetchSlices(request, stored.slices(request), 0));

@@ -36,21 +36,14 @@ public final class Expiry {
     }
 
     private static long servedMillis(Freshness freshness) {
-        return freshness.freshnessLifetimeMillis() + staleMillis(freshness);
-    }
-
-    /**
-     * Returns how long an expired response may still be served while it is revalidated in the
-     * background.
-     */
-    public static long staleMillis(Freshness freshness) {
-        return 1_000 * freshness.staleWhileRevalidateSeconds();
+        return freshness.freshnessLifetimeMillis()
+                + 1_000 * freshness.staleWhileRevalidateSeconds();
     }
 
     /**
      * Returns whether it is too early to refresh a response. A refresh is due during the last tenth
      * of the response's lifetime. For short lifetimes, this window is widened to one second or half
-     * the lifetime, whichever is less. {@code Warmer.maxLeadSeconds} must stay within the window.
+     * the lifetime, whichever is less. {@code KnownUrl.earlySeconds} must stay within the window.
      *
      * <p>A preset's page is due only during the last tenth of the time for which it may be served,
      * unless it has been purged or an operator asks for the prefetch.

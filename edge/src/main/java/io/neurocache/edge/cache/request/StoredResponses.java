@@ -11,7 +11,6 @@ import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Variants;
-import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -71,38 +70,25 @@ public final class StoredResponses {
     /** Returns the stored variant that matches the request. */
     public SelectedVariant storedVariant(CacheRequest request) {
         return variant(
-                request,
                 variants.vary(request.key(), request.routeIdentity(), request.head().fields()));
     }
 
     /**
-     * Returns an identifier that a later refresh can use to request the variant with the given
-     * header values.
+     * Describes a variant so that a refresh can request it again, even after it has been purged. A
+     * variant is not refreshable if that would send any client's personal data.
      */
-    public SelectedVariant variant(CacheRequest request, VaryKey vary) {
-        String text =
-                request.routeIdentity()
-                        + "\n"
-                        + String.join(",", vary.names())
-                        + "\n"
-                        + String.join("\n", vary.values());
-        return new SelectedVariant(
-                store.slab().keyHash(text.getBytes(StandardCharsets.ISO_8859_1)),
-                isRepeatable(vary));
-    }
-
-    /**
-     * Returns whether a refresh can request a variant without sending any client's personal data.
-     */
-    public static boolean isRepeatable(VaryKey vary) {
+    public static SelectedVariant variant(VaryKey vary) {
+        StringBuilder headers = new StringBuilder();
         for (int i = 0; i < vary.names().size(); i++) {
+            String name = vary.names().get(i);
             String value = vary.values().get(i);
             if (!value.equals(VaryKey.ABSENT)
-                    && (value.startsWith(VaryKey.ABSENT) || !isRepeated(vary.names().get(i)))) {
-                return false;
+                    && (value.startsWith(VaryKey.ABSENT) || !isRepeated(name))) {
+                return SelectedVariant.NONE;
             }
+            headers.append(name).append(':').append(value).append('\n');
         }
-        return true;
+        return new SelectedVariant(headers.toString(), /* isRefreshable= */ true);
     }
 
     private static boolean isRepeated(String name) {

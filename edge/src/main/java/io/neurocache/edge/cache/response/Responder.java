@@ -103,10 +103,8 @@ public final class Responder {
         exchange.selected(
                 Expiry.freshMillis(head.freshness(), clock.millis()),
                 head.freshness().isSoftPurged() && !head.freshness().isPresetPage()
-                        ? -1
+                        ? 0
                         : lifetimeMillis,
-                Expiry.staleMillis(head.freshness()),
-                head.freshness().isPresetPage(),
                 variant);
     }
 

@@ -59,6 +59,11 @@ public final class DirectoryClient implements OriginClient {
     }
 
     @Override
+    public boolean hasSpareSlot(OriginGroup group) {
+        return group.directory() != null || servers.hasSpareSlot(group);
+    }
+
+    @Override
     public boolean takeRetry(OriginGroup group) {
         return group.directory() != null || servers.takeRetry(group);
     }

@@ -206,6 +206,14 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     }
 
     @Override
+    public boolean hasSpareSlot(OriginGroup group) {
+        int max = group.rules().maxRequests();
+        return max == 0
+                || group.addresses().stream()
+                        .anyMatch(address -> calls.limits().of(address).hasSpareSlot(max));
+    }
+
+    @Override
     public boolean takeRetry(OriginGroup group) {
         return group.addresses().stream()
                 .flatMap(address -> origins.get(group, address).servers().stream())

@@ -74,6 +74,17 @@ final class RequestLimit {
         return true;
     }
 
+    /** Returns whether a slot is free, and another one too unless the limit is 1. */
+    synchronized boolean hasSpareSlot(int max) {
+        if (max == 1) {
+            return hasRoom(max);
+        }
+        count(max, 1);
+        boolean hasRoom = hasRoom(max);
+        count(max, -1);
+        return hasRoom;
+    }
+
     /**
      * Queues a transfer for a slot. The callbacks run in later tasks on the transfer's event loop.
      * Whatever the outcome, the caller must call {@link #release}.

@@ -235,11 +235,7 @@ public interface Exchange {
      * described by the {@link RequestRecord} methods with the same names.
      */
     default void selected(
-            long freshMillis,
-            long lifetimeMillis,
-            long staleMillis,
-            boolean isPresetPage,
-            Supplier<SelectedVariant> variant) {}
+            long freshMillis, long lifetimeMillis, Supplier<SelectedVariant> variant) {}
 
     /**
      * Records why the request could not be served from the cache. A later call overwrites the

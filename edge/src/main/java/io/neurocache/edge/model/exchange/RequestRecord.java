@@ -38,8 +38,6 @@ public class RequestRecord {
     protected String key = "";
     protected long freshMillis;
     protected long lifetimeMillis;
-    protected long staleMillis;
-    protected boolean isPresetPage;
     protected Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
 
     /**
@@ -220,24 +218,11 @@ public class RequestRecord {
 
     /**
      * Returns the value that {@link #freshMillis()} would have right after a refresh, or 0 if the
-     * response is not eligible for refreshing. Returns -1 if the value is unknown because a soft
-     * purge has cut the stored lifetime short.
+     * response is not eligible for refreshing, or if a soft purge has cut the stored lifetime
+     * short.
      */
     public final long lifetimeMillis() {
         return lifetimeMillis;
-    }
-
-    /**
-     * Returns the length of the stale-while-revalidate window, which is included in both {@link
-     * #freshMillis()} and {@link #lifetimeMillis()}.
-     */
-    public final long staleMillis() {
-        return staleMillis;
-    }
-
-    /** Returns whether the response is a page that the site's preset keeps for hours. */
-    public final boolean isPresetPage() {
-        return isPresetPage;
     }
 
     /** Returns the variant that was served. Calling this method requires a cache lookup. */

@@ -48,14 +48,7 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     }
 
     @Override
-    public final void selected(
-            long fresh,
-            long lifetime,
-            long stale,
-            boolean isPreset,
-            Supplier<SelectedVariant> served) {
-        staleMillis = stale;
-        isPresetPage = isPreset;
+    public final void selected(long fresh, long lifetime, Supplier<SelectedVariant> served) {
         variant = served;
         freshMillis = fresh;
         lifetimeMillis = lifetime;

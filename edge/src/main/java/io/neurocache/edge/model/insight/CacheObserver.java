@@ -50,31 +50,6 @@ public interface CacheObserver {
     default void missed(String key, @Nullable Route route, RequestHead request, Visitor visitor) {}
 
     /**
-     * Called when this node has caused an origin request, either directly or through peers, to
-     * serve one of its clients or to revalidate a response in the background. The call is made once
-     * per fetch, when the response starts or the fetch fails, even if all clients have
-     * disconnected. Prefetches are not reported.
-     *
-     * @param tookMillis the time since the request was sent
-     * @param isCacheable whether the response may be stored or has revalidated a stored response
-     */
-    default void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {}
-
-    /**
-     * Called at the end of a fetch that was reported to {@link #forwarded} as cacheable, unless the
-     * response had no body.
-     *
-     * @param bodyBytes the number of body bytes that arrived, even if the transfer was cut short
-     */
-    default void transferred(String key, Route route, long bodyBytes) {}
-
-    /**
-     * Called when this node has caused an origin request on behalf of another node's client. The
-     * other node reports the same request through {@link #forwarded}.
-     */
-    default void forwardedForPeer(String key) {}
-
-    /**
      * Called when a purge by key that was submitted to this node has removed at least one object.
      * This method may be called on any thread.
      */

@@ -1,15 +1,15 @@
 package io.neurocache.edge.model.insight;
 
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Refreshes cached objects that clients are expected to request soon. Objects are identified by
- * their cache keys. Implementations must be thread-safe and must not block.
+ * their cache keys. Implementations must be thread-safe.
  */
 public interface CacheRefresher {
     /** The state of an object, which determines whether it needs a refresh. */
@@ -29,6 +29,15 @@ public interface CacheRefresher {
     }
 
     /**
+     * What the cache knows about an object.
+     *
+     * @param freshMillis how much longer the object can be served without waiting for the origin
+     * @param keepsPagesWarm whether the route has {@code prefetch: warm}
+     * @param isOriginBusy whether a refresh would take a slot that is meant for visitors
+     */
+    record Copy(State state, long freshMillis, boolean keepsPagesWarm, boolean isOriginBusy) {}
+
+    /**
      * The result of a refresh.
      *
      * @param source {@link Outcome#MISS} if the origin was contacted, {@link Outcome#PEER} if the
@@ -36,20 +45,9 @@ public interface CacheRefresher {
      * @param freshMillis how much longer the object can be served without waiting for the origin
      * @param lifetimeMillis how long a newly fetched response can be served without waiting, or 0
      *     if the refresh failed
-     * @param staleMillis the length of the stale-while-revalidate window, which is included in both
-     *     {@code freshMillis} and {@code lifetimeMillis}
-     * @param variant the {@linkplain SelectedVariant#id ID} of the variant that was refreshed
-     * @param bodyBytes the number of body bytes that were transferred, which is 0 for a 304
      * @param status the status of the response, or 0 if none has arrived
      */
-    record Result(
-            Outcome source,
-            long freshMillis,
-            long lifetimeMillis,
-            long staleMillis,
-            long variant,
-            long bodyBytes,
-            int status) {}
+    record Result(Outcome source, long freshMillis, long lifetimeMillis, int status) {}
 
     /** Returns whether the node has lost contact with its peers, and so refreshes nothing. */
     boolean isPartitioned();
@@ -57,33 +55,25 @@ public interface CacheRefresher {
     /**
      * Returns whether this node would fetch an object from its origin, rather than through a peer.
      */
-    boolean fetchesFromOrigin(String key);
-
-    /** Returns the hash that the storage layer uses for a key. */
-    long keyHash(String key);
+    boolean fetchesFromOrigin(String key, String variant);
 
     /**
-     * Returns the current state of an object.
+     * Looks up an object. This method may block on disk I/O.
      *
-     * @param variant the {@linkplain SelectedVariant#id ID} of the variant to check. If that
-     *     variant is not stored, the newest variant is used.
+     * @param variant the {@linkplain SelectedVariant#headers headers} of the variant to check. If
+     *     they are empty, the newest variant is used.
      */
-    State state(String key, long variant);
-
-    /** Returns the size of a variant's body, or 0 if it is not stored or may not be refreshed. */
-    long bodyBytes(String key, long variant);
+    Copy inspect(String key, String variant);
 
     /**
      * Revalidates or fetches an object, unless it will stay fresh for a while or must not be
      * refreshed. The caller is responsible for limiting the number of concurrent refreshes.
      *
-     * @param variant the ID of the variant to refresh, as described for {@link #state}
-     * @param mechanism the mechanism under which the fetch is counted, or null if it is made for an
-     *     operator
+     * @param variant the variant to refresh, as described for {@link #inspect}
+     * @param purpose {@link Purpose#REFRESH}, or {@link Purpose#PREFETCH} for an operator
      * @param whenDone a callback that runs once on an event loop, unless the edge has been closed
      */
-    void refresh(
-            String key, long variant, @Nullable Mechanism mechanism, Consumer<Result> whenDone);
+    void refresh(String key, String variant, Purpose purpose, Consumer<Result> whenDone);
 
     /**
      * Returns whether an object may be copied from a peer, and a visitor would otherwise have to

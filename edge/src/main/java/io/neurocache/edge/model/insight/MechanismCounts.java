@@ -26,7 +26,6 @@ public final class MechanismCounts {
     private static final long REQUESTED = MECHANISM_BITS;
 
     private final Tally<Mechanism> waits = new Tally<>(Mechanism.class);
-    private final Tally<Mechanism> caused = new Tally<>(Mechanism.class);
     private final LongAdder copies = new LongAdder();
     private final LongAdder copiedBytes = new LongAdder();
 
@@ -35,19 +34,14 @@ public final class MechanismCounts {
 
     MechanismCounts() {}
 
-    /** Counts avoided waits. The count is negative for waits that the mechanism has caused. */
-    public void avoided(Mechanism mechanism, long count) {
-        (count < 0 ? caused : waits).add(mechanism, Math.abs(count));
+    /** Counts a wait that a mechanism has avoided. */
+    public void avoided(Mechanism mechanism) {
+        waits.count(mechanism);
     }
 
     /** Returns the waits that a mechanism has avoided. */
     public long waitsAvoided(Mechanism mechanism) {
         return waits.of(mechanism);
-    }
-
-    /** Returns the waits that a mechanism has caused by shifting an object's expiration time. */
-    public long waitsCaused(Mechanism mechanism) {
-        return caused.of(mechanism);
     }
 
     /** Counts body bytes that {@link Mechanism#ZONES} has copied from another node. */
@@ -91,12 +85,16 @@ public final class MechanismCounts {
         table.set(slot(hash), hash | mechanism.ordinal());
     }
 
-    /** Reports that a visitor got a fresh response without waiting. */
-    public void hit(String key) {
+    /**
+     * Reports that a visitor got a response without waiting, and returns whether a mechanism that
+     * {@linkplain #expect expected} the request has been credited with that.
+     */
+    public boolean hit(String key) {
         Mechanism mechanism = take(key);
         if (mechanism != null) {
-            avoided(mechanism, 1);
+            avoided(mechanism);
         }
+        return mechanism != null;
     }
 
     /** Undoes {@link #expect}, because the mechanism's fetch came too late or was not needed. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -12,9 +13,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
-import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.AuditLog;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
@@ -705,13 +704,7 @@ class AuditTest {
     @CsvSource({"true, 0", "false, 1"})
     void aTrialPrefetchesNothing(boolean isObserved, int requests) throws IOException {
         start(rule -> rule.with(RouteKey.OBSERVE, isObserved));
-        edge.edge()
-                .refresher()
-                .refresh(
-                        "http://example.com/",
-                        SelectedVariant.NONE.id(),
-                        Mechanism.REFRESH,
-                        _ -> {});
+        edge.edge().refresher().refresh("http://example.com/", "", Purpose.REFRESH, _ -> {});
         edge.pass(Duration.ofSeconds(2));
         assertThat(origin.requests()).hasSize(requests);
     }

@@ -150,7 +150,7 @@ class AdmissionTest {
             }
 
             assertEquals(0, fills.running());
-            assertThat(seen).filteredOn(FillOutcome.Ended.class::isInstance).hasSize(3);
+            assertThat(seen).filteredOn(FillOutcome.Responded.class::isInstance).hasSize(3);
         }
     }
 

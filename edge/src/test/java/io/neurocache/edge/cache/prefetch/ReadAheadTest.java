@@ -167,7 +167,7 @@ class ReadAheadTest {
             rig.pass(DELAY.dividedBy(2));
             assertEquals(
                     CacheRefresher.State.FRESH,
-                    rig.edge().refresher().state("http://127.0.0.1:8080/1", 0));
+                    rig.edge().refresher().inspect("http://127.0.0.1:8080/1", "").state());
         }
         assertThat(guesses()).containsExactly("/4");
     }

@@ -20,7 +20,6 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
-import io.neurocache.edge.testing.Unobserved;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -66,8 +65,7 @@ class UploadCopiesIT {
                             Routes.NONE,
                             Limits.DEFAULTS,
                             bytes,
-                            cluster -> catalog.of(member, cluster),
-                            Unobserved.CACHE);
+                            cluster -> catalog.of(member, cluster));
             edges.add(rig);
             running.add(rig);
             peers.add(new Peer(member, rig.peerAddress(), PeerSet.Place.DEFAULT));

@@ -79,11 +79,10 @@ enum Flag {
                     + " combined with --slab-size."),
     EVICTION("POLICY", "Eviction policy: lru, s3fifo or ppo. Default: ppo."),
 
-    PREFETCH_BUDGET(
-            "PCT",
-            "Maximum percentage by which prefetching may increase the number and cost of requests"
-                + " to an origin. It does not limit the warm pages of WordPress and Ghost, except"
-                + " that 0 turns them off too. Default: 25%%."),
+    PREFETCH_TIME(
+            "DURATION",
+            "Maximum time per day that refreshes may take from each origin, which the nodes of a"
+                    + " cluster divide among themselves. 0 turns prefetching off. Default: 1h."),
     EDGE_LISTEN(
             "ADDRESS",
             "Address to listen on for the HTTP API and requests from peers. Default: the address in"

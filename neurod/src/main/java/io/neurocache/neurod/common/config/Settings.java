@@ -56,7 +56,7 @@ public record Settings(
         List<SlabConfig.Disk> disks,
         Eviction eviction,
         PeerTransport peerTransport,
-        PrefetchBudget prefetchBudget,
+        PrefetchTime prefetchTime,
         HostPort raftListen,
         SecurityFiles raftSecurity,
         List<Nodes.Member> nodes,
@@ -294,7 +294,7 @@ public record Settings(
         line.append(" data-dir=").append(dataDirectory);
         line.append(" slab-size=").append(Units.formatSize(slabBytes()));
         line.append(" eviction=").append(eviction.label());
-        line.append(" prefetch-budget=").append(prefetchBudget);
+        line.append(" prefetch-time=").append(prefetchTime);
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));
         line.append(" raft-listen=").append(raftListen);

@@ -116,7 +116,7 @@ final class SettingsReader {
                         disks,
                         eviction,
                         peerTransport,
-                        value(Flag.PREFETCH_BUDGET, PrefetchBudget::parse, PrefetchBudget.DEFAULT),
+                        value(Flag.PREFETCH_TIME, PrefetchTime::parse, PrefetchTime.DEFAULT),
                         ports.raft(),
                         raftSecurity,
                         nodes.list(),

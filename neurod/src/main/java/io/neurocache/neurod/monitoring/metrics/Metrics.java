@@ -15,14 +15,12 @@ import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.neurod.monitoring.metrics.Metric.Section;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.forecast.Calibration;
-import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.raft.server.RaftCounters;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * Defines all of a node's metrics. To add a counter to the edge or to Raft, add a field to {@link
@@ -43,41 +41,6 @@ final class Metrics {
     /** Costs are reported in billionths, because the history stores whole numbers. */
     private static final double COST_UNITS = 1e9;
 
-    /** A prefetching statistic that is reported both per origin and as a total. */
-    record Warming(String name, String help, Function<OriginStats, Number> read) {}
-
-    static final List<Warming> WARMING =
-            List.of(
-                    new Warming(
-                            "waits",
-                            "Requests for cacheable objects that waited for an origin.",
-                            o -> o.with().waits()),
-                    new Warming(
-                            "waits_without",
-                            "Estimated number of requests that would have waited for an origin"
-                                    + " without prefetching.",
-                            o -> o.without().waits()),
-                    new Warming(
-                            "wait_seconds",
-                            "Total time that requests for cacheable objects spent waiting for an"
-                                    + " origin.",
-                            o -> o.with().waitedSeconds()),
-                    new Warming(
-                            "wait_seconds_without",
-                            "Estimated time that requests would have spent waiting for an origin"
-                                    + " without prefetching.",
-                            o -> o.without().waitedSeconds()),
-                    new Warming(
-                            "origin_requests",
-                            "Origin requests for cacheable objects that this node made directly or"
-                                + " through a peer, excluding those for stale-while-revalidate.",
-                            o -> o.with().originRequests()),
-                    new Warming(
-                            "origin_requests_without",
-                            "Estimated number of origin requests that this node would have made"
-                                    + " without prefetching.",
-                            o -> o.without().originRequests()));
-
     /** All metrics, in the order in which they appear in {@code /metrics.json}. */
     static final List<Metric> ALL = new Metrics().define();
 
@@ -95,7 +58,6 @@ final class Metrics {
         storage(section("storage"));
         mechanisms(section("predict"));
         prefetching(section("predict"));
-        warmPages(section("predict"));
         models(section("predict"));
         eviction(section("predict"));
         tlsAndEvents(new Section(all, "tls", PREFIX), section("wire"));
@@ -345,13 +307,8 @@ final class Metrics {
         predict.counter(
                 "waits_avoided{mechanism}",
                 "Requests that did not have to wait, by the mechanism that spared them: refresh,"
-                        + " page_files, refill, stale, zones or read_ahead.",
+                        + " stale, zones or read_ahead.",
                 s -> Sample.byName(Mechanism.values(), s.edge.counters().mechanisms::waitsAvoided));
-        predict.counter(
-                "waits_caused{mechanism}",
-                "Requests that had to wait only because a prefetch had shifted the time at which an"
-                        + " object expires.",
-                s -> Sample.byName(Mechanism.values(), s.edge.counters().mechanisms::waitsCaused));
         predict.json(
                 "received",
                 "All requests that reached an origin. This is the sum of"
@@ -384,16 +341,23 @@ final class Metrics {
         predict.json(
                 "prefetching",
                 "Whether prefetching is on or off.",
-                s -> s.prediction.budget() > 0 ? "on" : "off");
+                s -> s.prediction.isPrefetching() ? "on" : "off");
         predict.gauge(
-                "budget",
-                "Maximum fraction by which prefetching may increase the number of requests to each"
-                        + " origin.",
-                s -> s.prediction.budget());
-        for (Warming each : WARMING) {
-            predict.counter(each.name(), each.help(), s -> each.read().apply(s.warming));
-        }
-        predict.json("origins", "The six metrics above for each origin.", Sample::warmingByOrigin);
+                "allowed_seconds",
+                "Time that this node's refreshes may take from each origin in a day.",
+                s -> s.prediction.warmer().allowedSeconds());
+        predict.gauge(
+                "spent_seconds{origin}",
+                "Time that this node's refreshes have taken from each origin during the last day.",
+                s -> s.prediction.warmer().spentSeconds());
+        predict.gauge(
+                "pages",
+                "Pages that this node tries to keep warm.",
+                s -> s.prediction.warmer().pages());
+        predict.gauge(
+                "pages_warm",
+                "Pages among those that the next visitor gets without waiting.",
+                s -> s.prediction.warmer().warmPages());
         predict.json(
                 "prefetches",
                 "Prefetches of any kind that reached an origin.",
@@ -406,39 +370,6 @@ final class Metrics {
                 "failures",
                 "Number of times prediction restarted after an internal error.",
                 s -> s.prediction.failures());
-    }
-
-    private static void warmPages(Section predict) {
-        predict.gauge(
-                "pages",
-                "Long-lived pages that two clients have requested, and that may be kept warm.",
-                s -> s.prediction.pages().pages());
-        predict.gauge(
-                "pages_warm",
-                "Long-lived pages that the next visitor gets without waiting, counted every five"
-                        + " minutes.",
-                s -> s.prediction.pages().warmPages());
-        predict.counter(
-                "page_waits_avoided",
-                "Views of long-lived pages that would have waited without prefetching, apart from"
-                        + " those of known crawlers.",
-                s -> s.prediction.pages().waitsAvoided());
-        predict.counter(
-                "page_prefetches",
-                "Renders that were spent on keeping long-lived pages warm.",
-                s -> s.prediction.pages().prefetches());
-        predict.counter(
-                "page_renders",
-                "Estimated renders of the pages that can be kept warm, including prefetches.",
-                s -> s.prediction.pages().renders());
-        predict.counter(
-                "page_renders_plain",
-                "Estimated renders of the same pages behind a plain ten-minute cache.",
-                s -> s.prediction.pages().plainRenders());
-        predict.gauge(
-                "page_credit",
-                "Saved renders that are left for keeping pages warm.",
-                s -> s.prediction.pages().credit());
     }
 
     private static void models(Section predict) {

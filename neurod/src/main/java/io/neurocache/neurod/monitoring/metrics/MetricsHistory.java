@@ -45,7 +45,6 @@ public final class MetricsHistory {
                     "status.5xx",
                     "predict.prefetches",
                     "predict.waits_avoided",
-                    "predict.waits_caused",
                     "predict.spent",
                     "predict.policy_cost",
                     "predict.policy_saved",

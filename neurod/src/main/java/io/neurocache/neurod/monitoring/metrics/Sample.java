@@ -69,7 +69,6 @@ final class Sample {
     final NodeStatus raft;
     final long leaseLostNanos;
     final PredictionStatus prediction;
-    final io.neurocache.predict.warm.OriginStats warming;
 
     final Map<String, RouteTraffic> routes;
     final RouteTraffic total;
@@ -98,7 +97,6 @@ final class Sample {
         raft = parts.raft().status();
         leaseLostNanos = parts.cluster().lostForNanos();
         prediction = parts.prediction().status();
-        warming = prediction.total();
 
         guard = parts.eviction().guardStats().orElse(null);
         for (Purpose purpose : Purpose.values()) {
@@ -174,19 +172,6 @@ final class Sample {
             String health,
             @Nullable Long since,
             String reason) {}
-
-    Map<String, Map<String, Number>> warmingByOrigin() {
-        Map<String, Map<String, Number>> rows = new LinkedHashMap<>();
-        prediction.origins().stream()
-                .sorted(Comparator.comparingLong(origin -> -origin.without().waits()))
-                .limit(MAX_LISTED)
-                .forEach(each -> {
-                    Map<String, Number> row = new LinkedHashMap<>();
-                    Metrics.WARMING.forEach(it -> row.put(it.name(), it.read().apply(each)));
-                    rows.put(each.origin(), row);
-                });
-        return rows;
-    }
 
     long received(Predicate<Purpose> isIncluded) {
         return Stream.of(Purpose.values()).filter(isIncluded).mapToLong(received::of).sum();

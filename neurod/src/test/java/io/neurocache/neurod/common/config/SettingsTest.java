@@ -1,6 +1,7 @@
 package io.neurocache.neurod.common.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -399,20 +400,28 @@ final class SettingsTest {
 
     @Test
     void operatorsCanSwitchPrefetching() {
-        PrefetchBudget off = PrefetchBudget.parse("0");
-        PrefetchBudget large = PrefetchBudget.parse("100%");
+        PrefetchTime off = PrefetchTime.parse("0");
+        PrefetchTime large = PrefetchTime.parse("3h");
         assertEquals(off, large.switched("off"));
-        assertEquals(1, large.switched("on").share());
-        assertEquals(.25, off.switched("on").share());
+        assertEquals(large, large.switched("on"));
+        assertEquals(PrefetchTime.parse("1h"), off.switched("on"));
         assertEquals(off, off.switched(""));
     }
 
     @Test
-    void prefetchBudgetIsAPercentage() {
-        for (String text : List.of("25", "0.25", "-1%", "1001%", "thrifty")) {
-            flag("--prefetch-budget", text);
-            assertThat(errors().getFirst()).as(text).endsWith("must be between 0% and 1000%");
+    void prefetchTimeIsADurationOfAtMostADay() {
+        for (String text : List.of("25", "25%", "-1h", "25h")) {
+            flag("--prefetch-time", text);
+            assertThat(errors().getFirst()).as(text).contains("--prefetch-time", "must be");
         }
+    }
+
+    @Test
+    void theRemovedPrefetchBudgetNamesItsReplacement() {
+        assertThatThrownBy(() -> Options.parse(List.of("--prefetch-budget", "0"), Map.of()))
+                .hasMessageContaining("use --prefetch-time");
+        assertThatThrownBy(() -> Options.parse(List.of(), Map.of("NEURO_PREFETCH_BUDGET", "0")))
+                .hasMessageContaining("use --prefetch-time");
     }
 
     @Test
@@ -420,7 +429,7 @@ final class SettingsTest {
         String line = read().describe();
 
         assertThat(line).startsWith("id=1 data-dir=/home/me/");
-        assertThat(line).contains(" slab-size=1GiB eviction=ppo prefetch-budget=25%" + " nodes=1 ");
+        assertThat(line).contains(" slab-size=1GiB eviction=ppo prefetch-time=1h" + " nodes=1 ");
         assertThat(line).contains(" raft-listen=127.0.0.1:7000 raft-security=mtls-or-anonymous ");
         assertThat(line).contains(" edge-listen=127.0.0.1:8080 ");
         assertThat(line).contains(" idle-timeout=1m ");

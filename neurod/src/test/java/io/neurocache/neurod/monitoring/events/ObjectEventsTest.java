@@ -47,7 +47,7 @@ class ObjectEventsTest {
         events.stored(key, 7, new FillInfo(1, 0, 1));
         events.isWanted();
         events.evicted(key, 5);
-        events.prefetchStarted(key, Reason.PAGE, .5);
+        events.prefetchStarted(key, Reason.PURGE, .5);
         events.purged(9, Purges.key(key), 1);
         List<EventRecorder.Event> all = recorder.drain();
         assertEquals(4, all.size());

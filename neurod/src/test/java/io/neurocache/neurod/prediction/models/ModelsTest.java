@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ModelsTest {
     private static final double NOW = 1_000;
 
-    private final History history = new Histories(8).of(1);
+    private final History history = new Histories().create();
     private final List<String> loads = new ArrayList<>();
 
     ModelsTest() {

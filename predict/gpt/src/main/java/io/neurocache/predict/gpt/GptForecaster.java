@@ -29,10 +29,8 @@ public final class GptForecaster implements Forecaster, AutoCloseable {
 
     private final OnnxGpt gpt;
 
-    /**
-     * The cached forecasts, indexed by {@link #key} and ordered from least to most recently used.
-     */
-    private final LinkedHashMap<Object, CachedForecast> forecasts =
+    /** The cached forecasts, ordered from least to most recently used. */
+    private final LinkedHashMap<History, CachedForecast> forecasts =
             new LinkedHashMap<>(16, .75f, true);
 
     /** A cached forecast, which is valid for as long as the history's visit count is unchanged. */
@@ -90,7 +88,7 @@ public final class GptForecaster implements Forecaster, AutoCloseable {
 
     private double expectedVisits(Expiry expiry, double now) {
         History history = expiry.history();
-        Forecast forecast = Objects.requireNonNull(forecasts.get(key(history))).forecast();
+        Forecast forecast = Objects.requireNonNull(forecasts.get(history)).forecast();
         return forecast.visits(
                 history.idle(now) * history.speed(), expiry.lifetime() * history.speed());
     }
@@ -101,26 +99,15 @@ public final class GptForecaster implements Forecaster, AutoCloseable {
                     gpt.forecast(missing.stream().map(GptForecaster::visits).toList());
             for (int i = 0; i < computed.size(); i++) {
                 History history = missing.get(i);
-                forecasts.put(
-                        key(history), new CachedForecast(history.visitCount(), computed.get(i)));
+                forecasts.put(history, new CachedForecast(history.visitCount(), computed.get(i)));
             }
         } catch (ModelException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 
-    /**
-     * Returns the key under which a history's forecast is cached, which is normally the history
-     * object itself. A history with a single visit is keyed by that visit instead, because such a
-     * history may be unpacked into a new object on every lookup and the visit fully determines the
-     * forecast.
-     */
-    private static Object key(History history) {
-        return history.visitCount() == 1 ? Long.valueOf(history.visit(0)) : history;
-    }
-
     private boolean needsForecast(History history) {
-        CachedForecast known = forecasts.get(key(history));
+        CachedForecast known = forecasts.get(history);
         return known == null || known.visitCount() != history.visitCount();
     }
 

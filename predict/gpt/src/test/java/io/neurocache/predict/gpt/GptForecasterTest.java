@@ -29,10 +29,10 @@ class GptForecasterTest {
 
     /** Returns objects whose visits come at random, with the given mean gaps, until a time. */
     private static List<History> site(double until, double lifetime, double... meanGaps) {
-        Histories histories = new Histories(meanGaps.length);
+        Histories histories = new Histories();
         List<History> objects = new ArrayList<>();
         for (int key = 0; key < meanGaps.length; key++) {
-            objects.add(histories.of(key));
+            objects.add(histories.create());
             objects.get(key).setLifetime(lifetime);
             objects.get(key).request(0, key, false);
         }

@@ -185,13 +185,13 @@ final class Answer {
         List<String> notes = new ArrayList<>();
         ofBestSize.forEach(row -> notes.add(savings(row)));
         notes.add(misses());
-        if (options.lifetime().budget() > 0) {
+        if (options.lifetime().prefetches()) {
             long missed = Math.round((1 - best.objectHit() + best.stale()) * trace.allRequests());
             notes.add(
                     format(
                             "The origins received %,d requests, of which %,d were prefetches. Every"
                                     + " prefetch that was used prevented a miss. To see the results"
-                                    + " without prefetching, add --prefetch-budget 0.",
+                                    + " without prefetching, add --prefetch-time 0.",
                             best.originRequests(), best.originRequests() - missed));
         }
         notes.add(warmUp());

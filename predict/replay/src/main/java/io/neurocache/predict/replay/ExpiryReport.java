@@ -89,7 +89,7 @@ final class ExpiryReport {
         return new LinkedHashSet<>(
                 List.of(
                         new Lifetime(seconds, 0, 0),
-                        new Lifetime(seconds, given.budget(), 0),
+                        new Lifetime(seconds, given.prefetchSeconds(), 0),
                         new Lifetime(LONGER_LIFETIME_FACTOR * seconds, 0, 0),
                         new Lifetime(seconds, 0, HOUR),
                         new Lifetime(seconds, 0, 6 * HOUR),
@@ -117,10 +117,10 @@ final class ExpiryReport {
             return "min-ttl: " + duration((long) choice.seconds());
         }
         if (choice.staleSeconds() == 0) {
-            return choice.budget() > 0 ? "prefetch" : "wait for the origin";
+            return choice.prefetches() ? "prefetch" : "wait for the origin";
         }
         String value = duration(choice.staleSeconds());
-        return "stale-while-revalidate: " + value + (choice.budget() > 0 ? ", and prefetch" : "");
+        return "stale-while-revalidate: " + value + (choice.prefetches() ? ", and prefetch" : "");
     }
 
     /** Formats a duration as it would be written in a configuration file. */

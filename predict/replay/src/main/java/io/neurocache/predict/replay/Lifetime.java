@@ -4,11 +4,10 @@ package io.neurocache.predict.replay;
  * The settings that determine when a replay's responses expire and what happens afterward.
  *
  * @param seconds how long a response stays fresh, or infinity if responses never expire
- * @param budget the extra origin load that prefetching may cause, as a fraction of the load without
- *     prefetching
+ * @param prefetchSeconds the time that refreshes may take from the origin in a day
  * @param staleSeconds how long an expired response is served while it is revalidated
  */
-record Lifetime(double seconds, double budget, long staleSeconds) {
+record Lifetime(double seconds, long prefetchSeconds, long staleSeconds) {
     static final Lifetime FOREVER = new Lifetime(Double.POSITIVE_INFINITY, 0, 0);
 
     /**
@@ -16,6 +15,10 @@ record Lifetime(double seconds, double budget, long staleSeconds) {
      * it is slow.
      */
     static final Lifetime TYPICAL = new Lifetime(600, 0, 0);
+
+    boolean prefetches() {
+        return prefetchSeconds > 0;
+    }
 
     boolean expires() {
         return Double.isFinite(seconds);

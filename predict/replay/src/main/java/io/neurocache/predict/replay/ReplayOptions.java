@@ -88,12 +88,12 @@ final class ReplayOptions {
     private String stale = "off";
 
     @Option(
-            names = "--prefetch-budget",
-            paramLabel = "SHARE",
+            names = "--prefetch-time",
+            paramLabel = "DURATION",
             description =
-                    "Maximum percentage by which prefetching may increase the number and cost of"
-                            + " origin requests. Applies only with --ttl. Default: 25%%.")
-    private String budget = "25%";
+                    "Maximum time per day that refreshes may take from the origin, at half a second"
+                            + " each. Applies only with --ttl. Default: 1h.")
+    private String prefetchTime = "1h";
 
     @Option(
             names = "--model",
@@ -212,10 +212,14 @@ final class ReplayOptions {
                     case "off", "0" -> 0;
                     default -> seconds(stale, "--stale-while-revalidate must be off or");
                 };
-        double share = share(budget, "--prefetch-budget");
+        long prefetchSeconds =
+                prefetchTime.equals("0")
+                        ? 0
+                        : seconds(prefetchTime, "--prefetch-time must be 0 or");
         return ttl.isEmpty()
                 ? Lifetime.TYPICAL
-                : new Lifetime((double) seconds(ttl, "--ttl must be"), share, staleSeconds);
+                : new Lifetime(
+                        (double) seconds(ttl, "--ttl must be"), prefetchSeconds, staleSeconds);
     }
 
     private static long seconds(String text, String errorPrefix) {
@@ -223,13 +227,6 @@ final class ReplayOptions {
                 text.matches("[1-9][0-9]{0,8}[smhd]"),
                 errorPrefix + " a duration such as 30s, 10m, 1h or 7d, not \"" + text + '"');
         return Duration.parse((text.endsWith("d") ? "P" : "PT") + text).toSeconds();
-    }
-
-    private static double share(String text, String option) {
-        Check.argument(
-                text.matches("0|[0-9]{1,4}([.][0-9]+)?%"),
-                option + " must be 0 or a percentage such as 25%, not \"" + text + '"');
-        return Double.parseDouble(text.replace("%", "")) / 100;
     }
 
     Prices prices() {

@@ -9,15 +9,15 @@ import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.forecast.Forecaster;
-import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.trace.Trace;
-import io.neurocache.predict.warm.Request;
+import io.neurocache.predict.warm.RefreshResult;
+import io.neurocache.predict.warm.RefreshResult.Ending;
 import io.neurocache.predict.warm.Response;
-import io.neurocache.predict.warm.Response.Source;
+import io.neurocache.predict.warm.Visit;
 import io.neurocache.predict.warm.WarmedCache;
 import io.neurocache.predict.warm.Warmer;
 import io.neurocache.slab.SlabConfig;
@@ -89,11 +89,6 @@ final class SiteReplay implements WarmedCache {
     /** The simulated time, in seconds since the first request. */
     private double now;
 
-    /** Where the requested object came from, and how many bytes the origin sent for it. */
-    private record Outcome(Source source, long bytes) {
-        static final Outcome HIT = new Outcome(Source.CACHE, 0);
-    }
-
     /**
      * Creates a replay that starts with an empty cache.
      *
@@ -125,9 +120,8 @@ final class SiteReplay implements WarmedCache {
         this.absence = new Miss[trace.keys()];
         this.copies = new CachedCopies(trace, lifetime);
         Arrays.fill(absence, Miss.FIRST);
-        this.warmer =
-                new Warmer(
-                        this, new Histories(Histories.NODE_LIMIT), forecaster, lifetime.budget());
+        this.warmer = new Warmer(this, forecaster);
+        warmer.setAllowance(lifetime.prefetchSeconds() * trace.sampling());
         this.cache = simulation(isBySize);
     }
 
@@ -170,7 +164,7 @@ final class SiteReplay implements WarmedCache {
      * cannot handle requests that are not in the trace.
      */
     private static boolean warms(Lifetime lifetime, ReplayPolicy policy) {
-        return lifetime.budget() > 0 && policy != ReplayPolicy.BELADY;
+        return lifetime.prefetches() && policy != ReplayPolicy.BELADY;
     }
 
     private Simulation simulation(boolean isBySize) throws IOException {
@@ -234,24 +228,19 @@ final class SiteReplay implements WarmedCache {
 
             if (warms(lifetime, policy)) {
                 boolean hasReferrer = !hasReferrers || trace.referrer(i) != Trace.NO_KEY;
-                serveWarmed(i, request(i, hasReferrer), time);
+                serveWarmed(i, visit(i, hasReferrer), time);
             } else {
                 now = time;
-                serve(i);
+                var _ = serve(i);
             }
         }
     }
 
-    private Request request(int i, boolean hasReferrer) {
+    private Visit visit(int i, boolean hasReferrer) {
         String name = trace.keyName(trace.key(i));
         keys.put(name, trace.key(i));
-        return new Request(
-                name,
-                "",
-                client(i),
-                Request.Role.guess(name, hasReferrer),
-                trace.isCrawler(i),
-                prices.fetch());
+        return new Visit(
+                name, "", client(i), Visit.Role.guess(name, hasReferrer), trace.isCrawler(i));
     }
 
     /**
@@ -262,24 +251,19 @@ final class SiteReplay implements WarmedCache {
         return trace.client(request) == Trace.NO_CLIENT ? ~request : trace.client(request);
     }
 
-    private void serveWarmed(int i, Request request, double time) {
+    private void serveWarmed(int i, Visit visit, double time) {
         while (warmer.nextTimer() <= time) {
             now = Math.max(now, warmer.nextTimer());
             warmer.advance(now);
             prefetch();
         }
         now = time;
-        warmer.requested(request, now);
-        prefetch();
-        Outcome outcome = serve(i);
-        Source source = outcome.source();
-        if (source != Source.CACHE) {
-            warmer.forwarded(request.key(), request.origin(), source != Source.UNCACHEABLE, now);
-        }
-        warmer.served(request, response(trace.key(i), source), now);
-        if (source != Source.UNCACHEABLE && outcome.bytes() > 0) {
-            warmer.transferred(request.key(), request.origin(), outcome.bytes());
-        }
+        boolean isHit = serve(i);
+        // Like a node, the replay refreshes no URL with a query.
+        double seconds = visit.key().contains("?") ? 0 : servedSeconds(trace.key(i));
+        boolean isPage = visit.role() == Visit.Role.PAGE && seconds > 0;
+        warmer.served(
+                visit, new Response(isPage, isHit, secondsLeft(trace.key(i)), seconds, ""), now);
     }
 
     private void prefetch() {
@@ -292,26 +276,28 @@ final class SiteReplay implements WarmedCache {
             }
             long bytes = isCached ? copies.revalidate(key, now) : copies.fetch(key, now);
             originBytes += bytes;
-            warmer.fetched(name, response(key, Source.ORIGIN), bytes, now);
+            warmer.refreshed(
+                    name,
+                    new RefreshResult(Ending.ANSWERED, 0, secondsLeft(key), servedSeconds(key)),
+                    now);
         }
     }
 
-    private Response response(int key, Source source) {
-        if (!cache.holds(key)) {
-            return new Response(source, 0, 0, 0);
-        }
-        double stale = (double) lifetime.staleSeconds();
-        return new Response(
-                source,
-                copies.expiresAt(key) + stale - now,
-                lifetime.seconds() + stale,
-                stale,
-                0,
-                0);
+    /** Returns how long a new copy is served without waiting, or 0 if the cache has no copy. */
+    private double servedSeconds(int key) {
+        return cache.holds(key) ? lifetime.seconds() + lifetime.staleSeconds() : 0;
     }
 
-    /** Serves and counts a request, including the revalidation that follows a stale response. */
-    private Outcome serve(int request) {
+    private double secondsLeft(int key) {
+        double left = copies.expiresAt(key) + lifetime.staleSeconds() - now;
+        return cache.holds(key) ? Math.max(0, left) : 0;
+    }
+
+    /**
+     * Serves and counts a request, including the revalidation that follows a stale response.
+     * Returns whether the client got its response without waiting.
+     */
+    private boolean serve(int request) {
         int key = trace.key(request);
         if (trace.isChange(request)) {
             copies.changedAtOrigin(key);
@@ -319,13 +305,12 @@ final class SiteReplay implements WarmedCache {
         Miss miss = lookUp(key);
         if (miss == null) {
             outdatedFresh += copies.isOutdated(key) ? 1 : 0;
-            return Outcome.HIT;
+            return true;
         }
 
-        Source source = miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN;
+        boolean isStale = miss == Miss.EXPIRED && copies.allowsStale(key, now);
         long bytes;
-        if (miss == Miss.EXPIRED && copies.allowsStale(key, now)) {
-            source = Source.STALE;
+        if (isStale) {
             staleResponses++;
             outdatedStale += copies.isOutdated(key) ? 1 : 0;
             bytes = copies.revalidate(key, now);
@@ -335,7 +320,7 @@ final class SiteReplay implements WarmedCache {
             bytes = miss == Miss.EXPIRED ? copies.revalidate(key, now) : copies.fetch(key, now);
         }
         originBytes += bytes;
-        return new Outcome(source, bytes);
+        return isStale;
     }
 
     /**
@@ -355,27 +340,32 @@ final class SiteReplay implements WarmedCache {
     }
 
     @Override
-    public long hash(String name) {
-        return trace.keyHash(key(name));
+    public int nodes() {
+        return 1;
     }
 
     @Override
-    public State state(String name, long variant) {
+    public boolean owns(String name, String variant) {
+        return true;
+    }
+
+    @Override
+    public boolean isReady() {
+        return true;
+    }
+
+    @Override
+    public Copy inspect(String name, String variant) {
         int key = key(name);
-        if (!cache.holds(key)) {
-            return State.ABSENT;
-        }
-
-        return now < copies.expiresAt(key) ? State.FRESH : State.STALE;
+        return new Copy(
+                cache.holds(key) ? State.STORED : State.ABSENT,
+                secondsLeft(key),
+                /* keepsPagesWarm= */ false,
+                /* isOriginBusy= */ false);
     }
 
     @Override
-    public long bodyBytes(String name, long variant) {
-        return trace.size(key(name));
-    }
-
-    @Override
-    public void fetch(String name, long variant, Reason reason, double chance) {
+    public void refresh(String name, String variant, Reason reason, double chance) {
         wanted.add(name);
     }
 

@@ -59,7 +59,7 @@ class ExpiryReportTest {
                         replay(
                                 "--ttl=10m",
                                 "--stale-while-revalidate=1h",
-                                "--prefetch-budget=0",
+                                "--prefetch-time=0",
                                 "-o=json"))
                 .contains(
                         "\"stale\":0.800000,\"outdated\":0.200000,\"outdated_of_stale\":0.250000");
@@ -86,7 +86,7 @@ class ExpiryReportTest {
             request(20 * i, "/edited.css", 200, i == 0 ? 999 : 1_000);
         }
 
-        assertThat(replay("--ttl=10m", "--prefetch-budget=0", "-o=json"))
+        assertThat(replay("--ttl=10m", "--prefetch-time=0", "-o=json"))
                 .contains("\"origin_requests\":12,\"origin_bytes\":2113,");
     }
 

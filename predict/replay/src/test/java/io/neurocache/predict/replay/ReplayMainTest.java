@@ -96,7 +96,7 @@ class ReplayMainTest {
                         trace.toString(),
                         "--sizes=8m",
                         "--ttl=1m",
-                        "--prefetch-budget=0",
+                        "--prefetch-time=0",
                         "--policies=lru,rate",
                         "-o=csv"));
         // Of 30 requests: 9 first, 4 expired, 8 evicted, 4 too large.
@@ -114,7 +114,7 @@ class ReplayMainTest {
 
     @Test
     @Tag("long")
-    void warmingSavesMissesWithinItsBudget() throws IOException {
+    void warmingCostsAtMostTwoRequestsForEachWaitThatItAvoids() throws IOException {
         StringBuilder csv = new StringBuilder("time,client,key,size\n");
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 3_000; i++) {
@@ -127,21 +127,22 @@ class ReplayMainTest {
                     .append(",100\n");
         }
         Files.writeString(trace, csv);
-        for (String budget : List.of("0", "25%")) {
+        for (String time : List.of("0", "1h")) {
             assertEquals(
                     0,
                     run(
                             trace.toString(),
                             "--ttl=10m",
-                            "--prefetch-budget",
-                            budget,
+                            "--prefetch-time",
+                            time,
                             "--policies=lru",
                             "-o=csv"));
         }
         List<String> lines = out.toString(UTF_8).lines().toList();
         long cold = Long.parseLong(lines.get(1).split(",", -1)[13]);
         long warm = Long.parseLong(lines.get(3).split(",", -1)[13]);
-        assertTrue(warm > cold && warm <= 1.25 * cold, warm + " origin requests for " + cold);
+        double avoided = misses(1, 3_000).get(1) - misses(3, 3_000).get(1);
+        assertTrue(warm > cold && warm - cold <= 2 * avoided, warm + " requests for " + cold);
         assertTrue(misses(3, 3_000).get(1) < .8 * misses(1, 3_000).get(1), lines::toString);
     }
 
@@ -209,7 +210,7 @@ class ReplayMainTest {
                 "--price|gb|--price must be a list such as cache=3",
                 "--log-format|%h %b|the log format has no URL: add",
                 "--ttl|10|--ttl must be a duration such as 30s",
-                "--prefetch-budget|25|--prefetch-budget must be 0 or a percentage such as 25%",
+                "--prefetch-time|25|--prefetch-time must be 0 or a duration such as 30s",
                 "--stale-while-revalidate|auto|must be off or a duration",
                 "--stale-while-revalidate|9h|requires a lifetime",
                 "--seed|x|--seed must be a whole number",

@@ -1,7 +1,7 @@
 package io.neurocache.neurod.prediction;
 
 import io.neurocache.edge.model.environment.StateFile;
-import io.neurocache.predict.warm.PageWarmer;
+import io.neurocache.predict.warm.Warmer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -16,61 +16,67 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The file in which a {@link PageWarmer}'s ranking and savings survive a restart. A damaged file is
+ * The file in which a {@link Warmer}'s ranking and allowances survive a restart. A damaged file is
  * ignored, and the ranking then starts over.
  *
  * <p>The methods block on disk I/O, and must be called on the prediction thread.
  */
-public final class PageFile {
+public final class WarmerFile {
 
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     /** The limit on the uncompressed size, which a full ranking stays well below. */
     private static final int MAX_BYTES = 32 << 20;
 
+    private final Path path;
     private final StateFile file;
     private final InstantSource clock;
 
     /** A warmer, and its current time in seconds since 1970. */
-    record Loaded(PageWarmer warmer, double now) {}
+    record Loaded(Warmer warmer, double now) {}
 
     /**
      * Creates an instance without reading the file, which does not have to exist.
      *
      * @param clock the wall clock, which tells how long the node was down
      */
-    public PageFile(Path path, InstantSource clock) {
+    public WarmerFile(Path path, InstantSource clock) {
+        this.path = path;
         this.file = new StateFile(path, "the node may have to relearn which pages people visit");
         this.clock = clock;
     }
 
+    boolean exists() {
+        return Files.exists(path);
+    }
+
     /** Returns the saved warmer, or a new one if there is no usable file. */
-    Loaded load(Supplier<PageWarmer> newWarmer) {
+    Loaded load(Supplier<Warmer> newWarmer) {
         double now = clock.millis() / 1e3;
         var loaded = new AtomicReference<>(new Loaded(newWarmer.get(), now));
-        file.read(path -> {
-            try (InputStream packed = Files.newInputStream(path);
+        file.read(saved -> {
+            try (InputStream packed = Files.newInputStream(saved);
                     var unpacked = new GZIPInputStream(packed)) {
                 // Reading to the end verifies the checksum before anything is parsed.
                 var in =
                         new DataInputStream(
                                 new ByteArrayInputStream(unpacked.readNBytes(MAX_BYTES)));
                 if (in.readInt() == VERSION) {
-                    PageWarmer warmer = newWarmer.get();
-                    loaded.set(new Loaded(warmer, warmer.restore(in, now)));
+                    Warmer warmer = newWarmer.get();
+                    loaded.set(new Loaded(warmer, warmer.read(in, now)));
                 }
             }
         });
         return loaded.get();
     }
 
-    /** Replaces the file. See {@link PageWarmer#save}. */
-    void save(PageWarmer warmer, PageWarmer.Save kind) {
+    /** Replaces the file. See {@link Warmer#write}. */
+    void save(Warmer warmer) {
         file.write(() -> {
             var bytes = new ByteArrayOutputStream();
             var out = new DataOutputStream(bytes);
             out.writeInt(VERSION);
-            warmer.save(out, kind);
+            warmer.write(out);
             var packed = new ByteArrayOutputStream();
             try (var gzip = new GZIPOutputStream(packed)) {
                 bytes.writeTo(gzip);

@@ -1,20 +1,17 @@
 package io.neurocache.predict.warm;
 
-import io.neurocache.base.FetchCost;
 import java.util.Locale;
 import java.util.Set;
 
 /**
  * A client's GET request, as reported to the {@link Warmer}.
  *
- * @param key the cache key. Keys longer than {@link #MAX_KEY_CHARS} are not tracked.
- * @param origin the name of the origin whose prefetch budget applies
+ * @param key the cache key, of at most {@link #MAX_KEY_CHARS} characters
+ * @param origin the name of the origin whose allowance pays for refreshes
  * @param client a hash that identifies the client
- * @param cost the cost of fetching the object from its origin
  */
-public record Request(
-        String key, String origin, long client, Role role, boolean isCrawler, FetchCost cost) {
-    /** The maximum key length. The warmer ignores requests with longer keys. */
+public record Visit(String key, String origin, long client, Role role, boolean isCrawler) {
+    /** The maximum length of a key. Requests with longer keys must not be reported. */
     public static final int MAX_KEY_CHARS = 512;
 
     /** The part that a request plays in loading a web page. */

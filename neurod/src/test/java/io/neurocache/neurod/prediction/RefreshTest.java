@@ -7,13 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.edge.EdgeObservers;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
-import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Prefetch;
@@ -32,10 +29,9 @@ import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.OriginsFile;
-import io.neurocache.neurod.common.config.PrefetchBudget;
+import io.neurocache.neurod.common.config.PrefetchTime;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Forecast.Decision;
-import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.raft.ByteString;
 import io.neurocache.testing.MayLogError;
@@ -51,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -65,13 +62,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the warmer with a real edge in virtual time. */
+/** Tests how the warmer refreshes popular objects of a real edge, in virtual time. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 @Tag("long")
-class EdgeWarmerTest implements PredictionListener {
+class RefreshTest implements PredictionListener {
     private static final Duration BATCH = Duration.ofMillis(250);
     private static final String SITE = "http://127.0.0.1:8080";
-    private static final int EXPORT_BYTES = 400_000;
 
     private final RingObserver requests = new RingObserver(Unobserved.CACHE, this::nanos);
     private final List<String> counted = new ArrayList<>();
@@ -81,11 +77,10 @@ class EdgeWarmerTest implements PredictionListener {
 
     private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
-    private volatile CountDownLatch heldBody = new CountDownLatch(0);
     private FakeOrigin origin;
     private VirtualEdge rig;
-    private PageFile pageFile;
-    private EdgeWarmer warmer;
+    private WarmerFile file;
+    private WarmerAdapter warmer;
     private int lastClient;
     private float visitChance = .8f;
 
@@ -99,10 +94,10 @@ class EdgeWarmerTest implements PredictionListener {
                         requests::responseStarted,
                         Unobserved.RESPONSES);
         rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
-        pageFile = new PageFile(folder.resolve("warm-pages"), rig::now);
+        file = new WarmerFile(folder.resolve("warm-pages"), rig::now);
         warmer =
-                new EdgeWarmer(
-                        rig.edge(), requests, (batch, _) -> chances(batch.size()), pageFile, this);
+                new WarmerAdapter(
+                        rig.edge(), requests, (batch, _) -> chances(batch.size()), file, this);
     }
 
     private float[] chances(int count) {
@@ -136,18 +131,6 @@ class EdgeWarmerTest implements PredictionListener {
             with.reset();
         } else if (head != null) {
             with.send(FakeOrigin.lines("HTTP/1.1 " + head, "Content-Length: 0", "", ""));
-        } else if (request.target().equals("/export")) {
-            with.send(
-                    FakeOrigin.lines(
-                            "HTTP/1.1 200 OK",
-                            fields,
-                            "Transfer-Encoding: chunked",
-                            "",
-                            Integer.toHexString(EXPORT_BYTES),
-                            "x".repeat(EXPORT_BYTES),
-                            "0",
-                            "",
-                            ""));
         } else if (request.field("If-None-Match") == null) {
             with.send(
                     FakeOrigin.lines(
@@ -156,9 +139,7 @@ class EdgeWarmerTest implements PredictionListener {
                             "ETag: \"1\"",
                             "Content-Length: 2",
                             "",
-                            content.substring(0, 1)));
-            with.await(heldBody);
-            with.send(content.substring(1));
+                            body));
         } else {
             with.send(FakeOrigin.lines("HTTP/1.1 304 Not Modified", fields, "ETag: \"1\"", "", ""));
         }
@@ -192,7 +173,7 @@ class EdgeWarmerTest implements PredictionListener {
 
     private void runOnce() {
         if (requests.hasEvents()) {
-            warmer.runOnce(.25);
+            warmer.runOnce(Duration.ofHours(1));
         }
         rig.settle();
     }
@@ -215,40 +196,8 @@ class EdgeWarmerTest implements PredictionListener {
         return EdgeRig.status(response).contains("; hit");
     }
 
-    /** Causes 20 misses, half of which confirm a forecast, for objects that are never refreshed. */
-    private void earn() throws IOException {
-        Function<Conversation.Request, @Nullable String> original = special;
-        String prefix = "/early-" + lastClient + "-";
-        special = _ -> "200 OK\r\nCache-Control: max-age=2, must-revalidate";
-        for (int i = 0; i < 20; i++) {
-            get(prefix + i / 2);
-            runOnce();
-        }
-        pass(2.25);
-        special = _ -> "302 Found\r\nCache-Control: max-age=2";
-        for (int i = 0; i < 10; i++) {
-            get(prefix + i);
-            runOnce();
-        }
-        special = original;
-    }
-
-    /** Lets six clients view a page with one file. The views are 11 minutes apart. */
-    private void viewRarely(String file, String destination) throws IOException {
-        visitChance = 0;
-        for (int client = 1_000; client < 1_006; client++) {
-            begin(client, "/page").get();
-            runOnce();
-            begin(client, file, "Referer", SITE + "/page", "Sec-Fetch-Dest", destination).get();
-            runOnce();
-            rig.pass(Duration.ofMinutes(11));
-            runOnce();
-        }
-    }
-
-    /** Builds up prefetch budget and a good track record, and makes an object popular. */
+    /** Lets three clients request an object. */
     private void makePopular(String path, String... more) throws IOException {
-        earn();
         for (int i = 0; i < 3; i++) {
             get(path, more);
             pass(.25);
@@ -263,7 +212,7 @@ class EdgeWarmerTest implements PredictionListener {
 
     private void purge(Purge purge) {
         rig.cluster().apply(purge);
-        requests.purged(purge);
+        requests.purged();
     }
 
     @ParameterizedTest
@@ -276,63 +225,12 @@ class EdgeWarmerTest implements PredictionListener {
             pass(lifetime / 4.0);
         }
         runOnce();
-        OriginStats stats = warmer.stats().getFirst();
-        assertEquals(21, stats.with().waits());
-        assertTrue(stats.without().waits() >= 24, stats.toString());
-        // The statistics may not yet include a refresh that has just started.
-        assertTrue(origin.requests().size() - stats.with().originRequests() <= 1, stats.toString());
+        assertThat(prefetches()).hasSizeBetween(4, 7);
+        assertThat(rig.edge().counters().mechanisms.waitsAvoided(Mechanism.REFRESH))
+                .isBetween(4L, (long) prefetches().size());
         get("/");
         runOnce();
         assertEquals(Decision.REFRESH, warmer.forecast(SITE + "/").orElseThrow().decision());
-    }
-
-    @Test
-    void onlyIfCachedRequestsEarnNoBudget() throws IOException {
-        fields = "Cache-Control: max-age=2";
-        makePopular("/");
-        for (int i = 0; i < 120; i++) {
-            get("/", "Cache-Control", "only-if-cached");
-            pass(.5);
-        }
-        assertEquals(21, warmer.stats().getFirst().without().originRequests());
-        assertTrue(prefetches().size() <= 21 / 4, prefetches().size() + " prefetches");
-    }
-
-    @Test
-    void requestsJoiningAFillEarnNoBudget() throws IOException {
-        heldBody = new CountDownLatch(1);
-        List<Call> calls = new ArrayList<>();
-        for (int i = 0; i < 10; i++) {
-            calls.add(begin(i, "/"));
-            pass(.25);
-        }
-        heldBody.countDown();
-        for (Call call : calls) {
-            assertEquals("v1", call.get().body());
-        }
-        runOnce();
-        assertEquals(1, origin.requests().size());
-        assertEquals(1, warmer.stats().getFirst().without().originRequests());
-    }
-
-    @Test
-    void refreshRevalidationsCountAsExtraRequests() throws IOException {
-        fields = "Cache-Control: max-age=2, stale-while-revalidate=1";
-        makePopular("/");
-        pass(4);
-        int bursts = 40;
-        for (int burst = 0; burst < bursts; burst++) {
-            for (int i = 0; i < 6; i++) {
-                get("/");
-                pass(.25);
-            }
-            pass(3.25);
-        }
-        // Without warming, each burst has one miss.
-        int requests = origin.requests().size();
-        assertTrue(requests <= (21 + bursts) * 1.25 + 1, requests + " requests");
-        assertEquals(
-                (double) requests, (double) warmer.stats().getFirst().with().originRequests(), 1);
     }
 
     @Test
@@ -344,16 +242,6 @@ class EdgeWarmerTest implements PredictionListener {
         pass(8);
         assertEquals(1, prefetches().size());
         assertTrue(isHit(get("/")));
-    }
-
-    private long waitsAvoided(Mechanism mechanism) {
-        return rig.edge().counters().mechanisms.waitsAvoided(mechanism);
-    }
-
-    private void assertCounted(Mechanism mechanism, long originRequests) {
-        Purpose purpose = Purpose.of(mechanism).orElseThrow();
-        assertEquals(originRequests, rig.originStats(origin.address()).requests(purpose));
-        assertThat(waitsAvoided(mechanism)).isBetween(1L, originRequests);
     }
 
     @Test
@@ -372,7 +260,7 @@ class EdgeWarmerTest implements PredictionListener {
     private void visitForAMinute() throws IOException {
         for (int i = 0; i < 30; i++) {
             pass(2);
-            assertThat(get("/")).matches(EdgeWarmerTest::isHit);
+            assertThat(get("/")).matches(RefreshTest::isHit);
         }
     }
 
@@ -419,37 +307,64 @@ class EdgeWarmerTest implements PredictionListener {
         assertTrue(isHit(get("/", visitor)));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"302 Found", "200 OK"})
-    void hitsOnAnotherVariantEarnNoBudget(String status) throws IOException {
+    @Test
+    void theVariantThatMostVisitorsGetIsRefreshed() throws IOException {
         fields = "Cache-Control: max-age=10\r\nVary: Accept-Language";
-        String german = status + "\r\nCache-Control: max-age=3600\r\nVary: Accept-Language";
-        special = request -> "de".equals(request.field("Accept-Language")) ? german : null;
-        makePopular("/", "Accept-Language", "en");
-        pass(10);
-        assertTrue(isHit(get("/", "Accept-Language", "en")));
-        for (int i = 0; i < 40; i++) {
-            get("/", "Accept-Language", "de");
+        for (String language : List.of("en", "de", "de", "de", "fr", "de")) {
+            get("/", "Accept-Language", language);
             pass(.25);
         }
-        // Expect requests for 20 other objects and the two variants, plus one after the English
-        // variant expires.
-        assertEquals(23, warmer.stats().getFirst().without().originRequests());
-        assertEquals(
-                List.of("en", "en"),
-                prefetches().stream().map(each -> each.field("Accept-Language")).toList());
+
+        pass(10);
+
+        assertThat(prefetches()).map(each -> each.field("Accept-Language")).containsExactly("de");
+    }
+
+    @Test
+    void anUnlikelyObjectIsNotRefreshed() throws IOException {
+        visitChance = .39f;
+        makePopular("/");
+
+        pass(11);
+
+        assertThat(prefetches()).isEmpty();
+        assertEquals(Decision.UNLIKELY, warmer.forecast(SITE + "/").orElseThrow().decision());
     }
 
     @ParameterizedTest
-    @CsvSource({"/error-, 0", "/error?, 1"})
-    void serverErrorsOfSeveralPathsStopPrefetches(String prefix, int expected) throws IOException {
+    @CsvSource({"1, 0, 1", "1, 1, 0", "3, 1, 1", "3, 2, 0"})
+    void aRefreshLeavesASlotFreeIfThereAreSeveral(int slots, int busy, int expected)
+            throws IOException {
+        rig.edge().activate(routes(rule().with(RouteKey.MAX_REQUESTS, slots)));
         makePopular("/");
-        special = request -> request.target().startsWith("/error") ? "503 Unavailable" : null;
-        for (int i = 0; i < 5; i++) {
-            assertEquals(503, get(prefix + i).statusCode());
+        held = new CountDownLatch(1);
+        for (int i = 0; i < busy; i++) {
+            begin(100 + i, "/slow-" + i + ".png");
         }
+
         pass(11);
-        assertEquals(expected, prefetches().size());
+        assertThat(prefetches()).hasSize(expected);
+
+        held.countDown();
+        pass(2);
+        assertThat(prefetches()).hasSize(1);
+    }
+
+    @Test
+    void aServerErrorForAKnownUrlPausesTheRefreshes() throws IOException {
+        fields = "Cache-Control: max-age=2";
+        visitChance = 0;
+        makePopular("/broken");
+        pass(3);
+        fields = "Cache-Control: max-age=10";
+        visitChance = .8f;
+        makePopular("/");
+        special = request -> request.target().equals("/broken") ? "500 Error" : null;
+        get("/broken");
+
+        pass(11);
+
+        assertThat(prefetches()).isEmpty();
     }
 
     @ParameterizedTest
@@ -476,7 +391,6 @@ class EdgeWarmerTest implements PredictionListener {
         fields = "Cache-Control: no-store";
         pass(30);
         assertEquals(1, prefetches().size());
-        assertEquals(Decision.NOT_CACHEABLE, warmer.forecast(SITE + "/").orElseThrow().decision());
     }
 
     @Test
@@ -525,7 +439,7 @@ class EdgeWarmerTest implements PredictionListener {
     void objectIsFetchedAgainForANewRoute() throws IOException {
         makePopular("/");
         rig.edge().activate(routes(rule().with(RouteKey.SORT_QUERY, true)));
-        requests.purgedMany();
+        requests.purged();
         pass(2);
         assertEquals(1, prefetches().size());
         assertTrue(isHit(get("/")));
@@ -540,60 +454,13 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals(List.of(), prefetches());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void routeCanDisablePrefetching(boolean isLimited) throws IOException {
-        rig.edge()
-                .activate(
-                        routes(
-                                isLimited
-                                        ? rule().with(RouteKey.MAX_REQUESTS, 4)
-                                        : rule().with(RouteKey.PREFETCH, Prefetch.OFF)));
+    @Test
+    void routeCanDisablePrefetching() throws IOException {
         makePopular("/");
+        rig.edge().activate(routes(rule().with(RouteKey.PREFETCH, Prefetch.OFF)));
         pass(11);
         assertEquals(List.of(), prefetches());
         assertEquals(Decision.FORBIDDEN, warmer.forecast(SITE + "/").orElseThrow().decision());
-    }
-
-    @Test
-    void anotherRoutesLimitSuspendsPrefetchingForAnHour() throws IOException {
-        OriginAddress withPath = OriginAddress.parse(origin.address() + "/v1");
-        Rule api = Rules.of(Glob.of("/api/**"), List.of(withPath)).with(RouteKey.MAX_REQUESTS, 4);
-        rig.edge()
-                .activate(
-                        new Routes(
-                                new HostMap<>(Map.of()),
-                                List.of(api, rule()),
-                                List.of(AddressRange.parse("127.0.0.1"))));
-        get("/api/a");
-        makePopular("/");
-        pass(11);
-        assertEquals(List.of(), prefetches());
-
-        rig.pass(Duration.ofHours(1));
-        earn();
-
-        for (int i = 0; i < 40; i++) {
-            get("/new");
-            pass(1);
-        }
-        assertFalse(prefetches().isEmpty(), () -> warmer.forecast(SITE + "/new").toString());
-    }
-
-    @Test
-    void prefetchesSubresourcesWhileThePageLoads() throws IOException {
-        viewRarely("/a.css", "style");
-        held = new CountDownLatch(1);
-        Call page = begin(2_000, "/page");
-        runOnce();
-        assertEquals(
-                List.of("/a.css"),
-                prefetches().stream().map(Conversation.Request::target).toList());
-        held.countDown();
-        assertFalse(isHit(page.get()));
-        assertTrue(isHit(get("/a.css")));
-        pass(.25);
-        assertCounted(Mechanism.PAGE_FILES, 1);
     }
 
     /** Serves pages without a lifetime on a site with the given settings. */
@@ -607,11 +474,10 @@ class EdgeWarmerTest implements PredictionListener {
                   "*": { origin: "%s", stale-while-revalidate: off, max-ttl: 10m, %s }
                 """
                         .formatted(origin.address(), settings);
-        Path file = Files.writeString(folder.resolve("origins.yaml"), yaml);
-        rig.edge().activate(OriginsFile.read(file).routes());
+        Path origins = Files.writeString(folder.resolve("origins.yaml"), yaml);
+        rig.edge().activate(OriginsFile.read(origins).routes());
     }
 
-    /** All of the budget comes from first visits, and the popular page also begins with one. */
     @ParameterizedTest
     @CsvSource({
         "preset: wordpress, 600, 1",
@@ -640,19 +506,6 @@ class EdgeWarmerTest implements PredictionListener {
         purge(new Purge(Purge.Target.KEYS, List.of(SITE + "/"), false));
         pass(2);
         assertThat(prefetches()).hasSize(expected);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"wordpress, 1", "django, 0"})
-    void aGuessedPageThatFollowsAnotherIsPrefetchedOnlyIfAllowed(
-            String preset, int expected, @TempDir Path folder) throws Exception {
-        serveGuessedPages(folder, "preset: " + preset);
-        viewRarely("/frame", "iframe");
-        assertThat(prefetches()).isEmpty();
-
-        get("/page");
-        runOnce();
-        assertThat(prefetches()).hasSize(expected).allMatch(each -> each.target().equals("/frame"));
     }
 
     @Test
@@ -698,15 +551,15 @@ class EdgeWarmerTest implements PredictionListener {
                 };
         try (var service =
                 new PredictionService(
-                        new PrefetchBudget(25),
+                        new PrefetchTime(Duration.ofHours(1)),
                         new RateForecaster(),
-                        pageFile,
+                        file,
                         rig.edge(),
                         requests,
                         cluster,
                         this)) {
             service.followCluster();
-            assertEquals(0, service.status().budget());
+            assertFalse(service.status().isPrefetching());
         }
         for (int i = 0; i < 5; i++) {
             rig.get("/" + i);
@@ -717,6 +570,7 @@ class EdgeWarmerTest implements PredictionListener {
     @Test
     @MayLogError("StackOverflowError: for the test")
     void threadCountsEachFailureAndContinues() throws IOException {
+        var served = new AtomicInteger();
         PredictionListener broken =
                 new PredictionListener() {
                     @Override
@@ -725,6 +579,7 @@ class EdgeWarmerTest implements PredictionListener {
                             throw new StackOverflowError("for the test");
                         }
                         Check.argument(!key.endsWith("/exception"), "for the test");
+                        served.incrementAndGet();
                     }
 
                     @Override
@@ -732,9 +587,9 @@ class EdgeWarmerTest implements PredictionListener {
                 };
         try (var service =
                 new PredictionService(
-                        new PrefetchBudget(25),
+                        new PrefetchTime(Duration.ofHours(1)),
                         new RateForecaster(),
-                        pageFile,
+                        file,
                         rig.edge(),
                         requests,
                         new FakeClusterAccess(),
@@ -742,9 +597,7 @@ class EdgeWarmerTest implements PredictionListener {
             get("/error");
             get("/exception");
             get("/");
-            Await.until(
-                    () -> service.status().total().with().waits() == 1,
-                    () -> service.status().toString());
+            Await.until(() -> served.get() == 1, () -> service.status().toString());
             assertEquals(2, service.status().failures());
         }
     }
@@ -763,30 +616,5 @@ class EdgeWarmerTest implements PredictionListener {
         }
         runOnce();
         assertEquals(100, counted.size());
-    }
-
-    /** The export has no validators, and its size is unknown until the last chunk has arrived. */
-    @Test
-    void refreshesOfALargeResponseAreChargedForTheirBytes() throws IOException {
-        makePopular("/export");
-        pass(25);
-        assertThat(prefetches()).as("20 small misses pay for no export").isEmpty();
-        int polls = 6;
-        for (int i = 0; i < polls; i++) {
-            get("/export");
-            pass(25);
-        }
-        long fetched =
-                origin.requests().stream().filter(each -> each.target().equals("/export")).count();
-        assertThat(prefetches()).as("the export's own misses earn bytes").isNotEmpty();
-        assertThat(fetched).isLessThanOrEqualTo(1 + polls + 2);
-    }
-
-    @Test
-    void largeResponseIsRefreshedLikeAnyOtherIfTrafficIsFree() throws IOException {
-        rig.edge().activate(routes(rule().with(RouteKey.PRICE, new FetchCost(0, 1))));
-        makePopular("/export");
-        pass(11);
-        assertThat(prefetches()).hasSize(1);
     }
 }
