@@ -107,14 +107,14 @@ class Changes:
         self.pass_next_poll()
         fill_cache([URL + page])
 
-    def time_until(self, page, is_changed, since, limit=PROMISED_SECONDS, step=STEP_SECONDS):
+    def time_until(self, page, is_changed, since):
         """Lets a guest reload a page until it has changed, and returns how long after `since` that was."""
         # The node passes a few hits on to the origin in order to check them, so one new page proves nothing.
         while not all(is_changed(Browser(URL).get(page)) for _ in range(2)):
-            expect(self.now() - since <= limit, f"{page} is still the same after {limit // MINUTE} minutes")
-            self.skip(step)
+            expect(self.now() - since <= PROMISED_SECONDS, f"{page} is still the same after {PROMISED_SECONDS // MINUTE} minutes")
+            self.skip(STEP_SECONDS)
         seconds = self.now() - since
-        expect(0 <= seconds <= limit, f"{page} changed after {seconds:.0f} s")
+        expect(0 <= seconds <= PROMISED_SECONDS, f"{page} changed after {seconds:.0f} s")
         return f"{seconds / MINUTE:.1f} min"
 
     def expect_one_expiration(self, page, edit):
@@ -124,7 +124,9 @@ class Changes:
         Browser(URL).get(page).expect("Edited through the node")
         [before] = fill_cache([URL + page])
         self.skip(0)
-        self.pass_next_poll()
+        # WordPress has two sources, and each of them gets at least one of three polls.
+        for _ in range(3):
+            self.pass_next_poll()
         [after] = fill_cache([URL + page])
         expect(after.headers["Date"] == before.headers["Date"], "a poll has expired the pages again")
         return "at once"
@@ -177,11 +179,10 @@ class WordPressChanges(Changes):
         return self.time_until(f"/{title}/", lambda response: response.status == 404, self.now())
 
     def trashed_page(self):
-        """Measures a change that the polls miss, and that therefore appears once the page is an hour old."""
+        """Measures a change that only the number of public posts and pages reveals."""
         self.cache_until_next_poll("/sample-page/")
         self.wp("post", "delete", "2")
-        return self.time_until(
-            "/sample-page/", lambda response: response.status == 404, self.now(), HOUR + POLL_SECONDS, 2 * MINUTE)
+        return self.time_until("/sample-page/", lambda response: response.status == 404, self.now())
 
     def edit_expires_once(self):
         editor = Browser(URL)

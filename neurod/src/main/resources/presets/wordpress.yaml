@@ -34,13 +34,17 @@ routes:
   - query: "{preview,nocache,add-to-cart,wc-ajax,wc-api,edd_action}"
     cache: off
 
-# The feed's ETag changes with any public post, page or product, and its body also reveals a recent
-# post that was trashed. The other paths are for sites without pretty permalinks or without feeds.
 purge-on-build:
-  path: [/feed/, "/?feed=rss2", "/?rest_route=/wp/v2/posts&orderby=modified&per_page=1&_fields=modified_gmt"]
-  response-header: [ETag, X-WP-Total]
-  body: ['<(guid|lastBuildDate)\b[^<]*', '"modified_gmt":"[^"]*']
-  then: expire
+  # The feed's ETag changes with any public post, page or product, and its body also reveals a recent
+  # post that was trashed. The other paths are for sites without pretty permalinks or without feeds.
+  - path: [/feed/, "/?feed=rss2", "/?rest_route=/wp/v2/posts&orderby=modified&per_page=1&_fields=modified_gmt"]
+    response-header: [ETag, X-WP-Total]
+    body: ['<(guid|lastBuildDate)\b[^<]*', '"modified_gmt":"[^"]*']
+    then: expire
+  # A search without a term counts all public posts, pages and products, which reveals an older one
+  # that was withdrawn.
+  - { path: "/?rest_route=/wp/v2/search&per_page=1&_fields=id", response-header: X-WP-Total, every: 10m,
+      then: expire }
 
 # An entry that says expire-site may match only responses that editors alone can get.
 purge-after:

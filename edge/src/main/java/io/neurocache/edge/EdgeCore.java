@@ -17,13 +17,13 @@ import io.neurocache.edge.cache.fill.StaleRules;
 import io.neurocache.edge.cache.inspection.PageInspector;
 import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
-import io.neurocache.edge.cache.purging.BuildWatcher;
-import io.neurocache.edge.cache.purging.ContentWatcher;
 import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.purging.Poller;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.upstream.OriginProbe;
+import io.neurocache.edge.cache.upstream.OriginSampler;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
@@ -132,8 +132,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Refresher refresher;
     private final ReadAhead readAhead;
     private final Auditor auditor;
-    private final BuildWatcher builds;
-    private final ContentWatcher contents;
+    private final Poller poller;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
@@ -237,7 +236,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
         Path marksFile = Path.of(storage.slab().home() + ".marks");
-        upstreams.wrapCalls(
+        upstreams.addWrapper(
                 new PageInspector(
                         context.clock(),
                         pageProblems,
@@ -317,16 +316,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         counters.bytesToPeers);
         inspector = new CacheInspector(context, objects, fills, changes, history);
 
-        Path buildFile = Path.of(storage.slab().home() + ".builds");
-        builds =
-                new BuildWatcher(
-                        cluster, invalidator, upstreams, outside.loops(), inspections, buildFile);
         Path pollFile = Path.of(storage.slab().home() + ".polls");
-        contents =
-                new ContentWatcher(
-                        context, routes::get, invalidator, upstreams, outside.loops(), pollFile);
-        upstreams.observeFetches(
-                (fetch, next) -> builds.observe(fetch, contents.observe(fetch, next)));
+        poller =
+                new Poller(context, routes::get, invalidator, upstreams, outside.loops(), pollFile);
+        upstreams.addWrapper(poller);
         refusedPurges = new RefusedPurges(objects.clock()::nanoTime);
         objectApi =
                 new ObjectApi(
@@ -400,7 +393,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     @Override
     public int apply(long index, Purge purge) {
         int found = objects.apply(index, keyRules.asStored(purge));
-        contents.applied(purge);
+        poller.applied(purge);
         return found;
     }
 
@@ -427,8 +420,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         originRefusals.clear();
         pageProblems.clear();
         upstreams.origins().configure(next.originGroups());
-        builds.watch(next);
-        contents.routesReplaced();
+        poller.routesReplaced();
     }
 
     /**
@@ -676,9 +668,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         });
     }
 
-    /** Sets the selector that decides which origin responses are sampled. */
+    /** Adds a selector that decides which origin responses are sampled. */
     public void sampleOrigins(OriginSample.Selector selector) {
-        upstreams.sampleOrigins(selector);
+        upstreams.addWrapper(new OriginSampler(selector));
     }
 
     /** Requests a URL directly from the given origins, as described in {@link OriginProbe#send}. */
@@ -712,7 +704,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
             // must match the peers' ports too.
             keyRules.rememberPorts(names().ports(), inspections);
         }
-        builds.peersReplaced();
     }
 
     /**
@@ -739,7 +730,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         resolver.close();
         repair.close();
 
-        contents.close();
+        poller.close();
         inspections.close();
         staleRules.save();
         objects.close();

@@ -64,7 +64,7 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
             // Origins and peers recognize prefetches by this header (Fetch Standard, §2.2).
             fields.add("Sec-Purpose", "prefetch");
         }
-        if (purpose.isPoll() || purpose == Purpose.RECOGNITION) {
+        if (purpose == Purpose.POLL || purpose == Purpose.RECOGNITION) {
             fields.add(AcceptEncoding.NAME, AcceptEncoding.UNENCODED);
         }
         return fields.build();
@@ -76,7 +76,6 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
                     USER_AGENT;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> USER_AGENT;
             case CHECK -> BROWSER_USER_AGENT;
-            case BUILD_CHECK -> "NeuroCache build check";
             case HEALTH -> "NeuroCache health check";
             case VISITOR -> throw new IllegalArgumentException("a visitor has its own headers");
         };

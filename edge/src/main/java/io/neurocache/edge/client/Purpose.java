@@ -31,9 +31,7 @@ public enum Purpose {
     SLICE,
     /** The node fetches a page to compare it with what visitors get. */
     CHECK,
-    /** The node looks for a new build of the application. */
-    BUILD_CHECK,
-    /** The node looks for changes to the content that did not pass through it. */
+    /** The node looks for a new build, or for new content that did not pass through it. */
     POLL,
     /** The node finds out which application a site runs. */
     RECOGNITION,
@@ -71,11 +69,6 @@ public enum Purpose {
         };
     }
 
-    /** Returns whether the request is sent at intervals to find out whether a site has changed. */
-    public boolean isPoll() {
-        return this == BUILD_CHECK || this == POLL;
-    }
-
     /** Returns the name that metrics and the documentation use. */
     public String label() {
         return Tokens.lower(name()).replace('_', '-');
@@ -84,8 +77,7 @@ public enum Purpose {
     /** Returns how {@code max-requests} applies to requests with this purpose. */
     public Limit limit() {
         return switch (this) {
-            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, BUILD_CHECK, POLL ->
-                    Limit.COUNTS;
+            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, POLL -> Limit.COUNTS;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> Limit.COUNTS;
             case CHECK, RECOGNITION -> Limit.YIELDS;
             case HEALTH -> Limit.EXEMPT;
@@ -98,6 +90,6 @@ public enum Purpose {
      * visitors.
      */
     public boolean isOptional() {
-        return isPrefetch() || this == CHECK || isPoll() || this == RECOGNITION;
+        return isPrefetch() || this == CHECK || this == POLL || this == RECOGNITION;
     }
 }

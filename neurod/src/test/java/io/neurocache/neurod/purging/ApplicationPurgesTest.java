@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -521,31 +522,44 @@ class ApplicationPurgesTest {
         assertThat(rig.cluster().submitted()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"build-a, build-a", "build-older, new", "no marker, new"})
-    void theFirstResponseReplacesTheFirstCheck(String first, String expected) throws Exception {
-        rig = VirtualEdge.start(folder, sites(WATCHED), edge -> new FakeCluster(edge::apply));
-        rig.pass(Duration.ofMinutes(1));
-        content = first;
-        post();
-        content = "new";
-        rig.pass(Duration.ofSeconds(4));
-        assertThat(origin.requests()).hasSize(1);
+    @Test
+    void theFirstBuildPurgesNothing() throws Exception {
+        start(WATCHED);
+        rig.pass(Duration.ofMinutes(5));
 
-        rig.pass(Duration.ofSeconds(2));
-        assertThat(post()).isEqualTo(expected);
+        assertThat(post()).isEqualTo("old");
+        assertThat(rig.cluster().submitted()).isEmpty();
     }
 
     @Test
-    void aCompressedFirstResponseIsFollowedByACheckInsteadOfAPurge() throws Exception {
-        rig = VirtualEdge.start(folder, sites(WATCHED), edge -> new FakeCluster(edge::apply));
-        reply = response(200, "Content-Encoding: br", "compressed");
-        rig.ask("GET", "www.example.com", "/about", "Accept-Encoding: br");
-        rig.settle();
-        assertThat(origin.requests()).hasSize(2);
+    void aNodeRepeatsNeitherOfAnotherNodesPurgesForADeployment() throws Exception {
+        start(WATCHED);
+        String tag = rig.edge().routes().all().getFirst().route().buildTag();
+        var purge = new Purge(Purge.Target.TAGS, List.of(String.valueOf(tag)), Purge.Mode.HARD);
+        rig.pass(Duration.ofSeconds(20));
 
-        rig.pass(Duration.ofMinutes(1));
+        home = () -> page("build-b");
+        rig.cluster().apply(purge);
+        rig.pass(Duration.ofSeconds(15));
+        rig.cluster().apply(purge);
+        rig.pass(Duration.ofMinutes(5));
+
         assertThat(rig.cluster().submitted()).isEmpty();
+    }
+
+    @Test
+    void aSecondSamplerDoesNotReplaceTheFirst() throws Exception {
+        start("");
+        List<String> first = new CopyOnWriteArrayList<>();
+        List<String> second = new CopyOnWriteArrayList<>();
+        rig.edge().sampleOrigins((_, _) -> sample -> first.add(sample.body()));
+        rig.edge().sampleOrigins((_, _) -> sample -> second.add(sample.body()));
+        reply = page("filled");
+        rig.get("/about");
+        reply = page("written");
+        rig.send("POST", "/comment", "");
+
+        assertThat(first).containsOnly("filled").isEqualTo(second);
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,7 @@ class PollsTest {
     private static final String XML = "Content-Type: application/rss+xml";
     private static final String REST =
             "/?rest_route=/wp/v2/posts&orderby=modified&per_page=1&_fields=modified_gmt";
+    private static final String COUNT = "/?rest_route=/wp/v2/search&per_page=1&_fields=id";
 
     /** Pages outlast every test, so that only an expiration can replace them. */
     private static final String WORDPRESS = "preset: wordpress, ttl: 30d";
@@ -54,6 +56,8 @@ class PollsTest {
     private volatile String content = "old";
     private final AtomicInteger edition = new AtomicInteger();
     private final AtomicInteger newestPost = new AtomicInteger();
+    private final AtomicInteger publicPosts = new AtomicInteger(100);
+    private volatile int countStatus = 200;
     private volatile boolean isDown;
     private volatile Duration pollTime = Duration.ZERO;
 
@@ -126,6 +130,53 @@ class PollsTest {
         assertThat(expirations()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4, 9})
+    void anOldPostThatIsWithdrawnDisappearsWithinElevenMinutes(int minutes) throws Exception {
+        startWithPost();
+        rig.pass(Duration.ofMinutes(20 + minutes));
+        withdraw();
+        rig.pass(Duration.ofMinutes(11));
+
+        assertThat(get("/post/")).isEqualTo("new");
+        assertThat(expirations()).containsExactly(EXPIRATION);
+    }
+
+    @Test
+    void aWithdrawalIsNotHiddenByANewPost() throws Exception {
+        startWithPost();
+        withdraw();
+        publish();
+        rig.pass(ONE_POLL);
+
+        assertThat(get("/post/")).isEqualTo("new");
+    }
+
+    @Test
+    void aWithdrawalIsNotHiddenByAnOrder() throws Exception {
+        startWithPost();
+        withdraw();
+        rig.ask("POST", HOST, "/?wc-ajax=checkout");
+        rig.pass(Duration.ofMinutes(11));
+
+        assertThat(expirations()).contains(EXPIRATION);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {401, 404})
+    void aClosedApiIsRarelyAskedAndLeavesTheFeedWorking(int status) throws Exception {
+        countStatus = status;
+        startWithPost();
+        rig.pass(Duration.ofHours(6));
+        assertThat(expirations()).isEmpty();
+        assertThat(counts()).as("one poll, and a search of two URLs every two hours").isEqualTo(7);
+
+        publish();
+        rig.pass(ONE_POLL);
+
+        assertThat(get("/post/")).isEqualTo("new");
+    }
+
     @Test
     void aReturnToAnEarlierVersionIsAChange() throws Exception {
         startWithPost();
@@ -140,13 +191,14 @@ class PollsTest {
     @Test
     void aFullyCachedSiteIsPolledEveryFiveMinutesAndThePollsAreCountedApart() throws Exception {
         startWithPost();
-        int renders = origin.requests().size() - polls().size();
+        int renders = origin.requests().size() - polls().size() - counts();
         rig.pass(Duration.ofHours(1));
 
         assertThat(polls()).hasSizeBetween(13, 14).containsOnly("/feed/");
-        assertThat(origin.requests()).hasSize(renders + polls().size());
+        assertThat(counts()).isBetween(7, 8);
+        assertThat(origin.requests()).hasSize(renders + polls().size() + counts());
         assertThat(rig.originStats(origin.address()).requests(Purpose.POLL))
-                .isEqualTo(polls().size());
+                .isEqualTo(polls().size() + counts());
     }
 
     @Test
@@ -249,6 +301,7 @@ class PollsTest {
     void aFirewallOrAnOutageExpiresNothingAndHidesNoChange(int status) throws Exception {
         startWithPost();
         polled = _ -> response(status, HTML + " ++ ETag: \"firewall\"", "blocked");
+        countStatus = 403;
         publish();
         rig.pass(Duration.ofHours(2));
         assertThat(expirations()).isEmpty();
@@ -344,14 +397,40 @@ class PollsTest {
     }
 
     @Test
-    void aFloodOfPurgesCausesFewPolls() throws Exception {
+    void purgesDuringAPollCauseOnlyOneMore() throws Exception {
         startWithPost();
+        pollTime = Duration.ofSeconds(1);
         for (int i = 0; i < 100; i++) {
+            edition.incrementAndGet();
             rig.cluster().apply(EXPIRATION);
             rig.settle();
         }
+        rig.pass(Duration.ofSeconds(10));
+        assertThat(polls()).hasSize(1 + 2);
 
-        assertThat(polls()).hasSize(1 + 20);
+        rig.pass(ONE_POLL);
+        assertThat(expirations()).isEmpty();
+    }
+
+    @Test
+    void aSavedSourceWithoutTheNameOfItsWatchIsStillPolled() throws Exception {
+        rig = VirtualEdge.start(folder, sites("*", WORDPRESS));
+        get("/post/");
+        get("/post/");
+        rig.close();
+        try (Stream<Path> files = Files.walk(folder)) {
+            Path file =
+                    files.filter(each -> each.toString().endsWith(".polls"))
+                            .findAny()
+                            .orElseThrow();
+            Files.writeString(file, "1/2 https://" + HOST + "/feed/\ndamaged\n");
+        }
+        publish();
+
+        rig = VirtualEdge.start(folder, sites("*", WORDPRESS));
+        rig.pass(Duration.ofSeconds(3));
+
+        assertThat(get("/post/")).isEqualTo("new");
     }
 
     @ParameterizedTest
@@ -464,6 +543,13 @@ class PollsTest {
         content = "new";
         edition.incrementAndGet();
         newestPost.incrementAndGet();
+        publicPosts.incrementAndGet();
+    }
+
+    /** Makes a post private that is too old to be in the feed. */
+    private void withdraw() {
+        content = "new";
+        publicPosts.decrementAndGet();
     }
 
     private String get(String target) throws IOException {
@@ -482,11 +568,18 @@ class PollsTest {
                 .toList();
     }
 
+    /** Returns the targets of the polls, except those that count the posts. */
     private List<String> polls() {
         return origin.requests().stream()
                 .filter(PollsTest::isPoll)
                 .map(Conversation.Request::target)
+                .filter(target -> !target.endsWith(COUNT))
                 .toList();
+    }
+
+    private int counts() {
+        return (int)
+                origin.requests().stream().filter(each -> each.target().endsWith(COUNT)).count();
     }
 
     private Set<String> polledHosts() {
@@ -503,6 +596,9 @@ class PollsTest {
     private String respond(Conversation.Request request) {
         if (isDown) {
             return response(503, "Cache-Control: no-store", "down");
+        } else if (request.target().endsWith(COUNT)) {
+            String total = countStatus == 200 ? " ++ X-WP-Total: " + publicPosts : "";
+            return response(countStatus, "Content-Type: application/json" + total, "[]");
         } else if (isPoll(request)) {
             return polled.apply(request.target());
         } else if (request.method().equals("POST")) {

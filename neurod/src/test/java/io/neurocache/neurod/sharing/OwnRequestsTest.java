@@ -649,7 +649,7 @@ class OwnRequestsTest {
 
     @Test
     void theRouterOfNextJsGetsHits() throws Exception {
-        rig.edge().activate(site("preset: nextjs"));
+        rig.edge().activate(site("preset: nextjs, lift: purge-on-build"));
         answer(200, "Cache-Control: s-maxage=600\r\nX-Nextjs-Cache: HIT\r\nVary: rsc");
         visit(3, "/p?_rsc=1a2b3c4d5e6f7a8b", "RSC", "1", "Next-Url", "/from");
         assertThat(senders).containsExactly("visitor", "node");

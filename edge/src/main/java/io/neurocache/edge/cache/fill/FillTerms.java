@@ -94,7 +94,6 @@ public record FillTerms(
                     AUTO_REVALIDATION,
                     SLICE,
                     CHECK,
-                    BUILD_CHECK,
                     POLL,
                     RECOGNITION,
                     HEALTH ->

@@ -85,12 +85,9 @@ public final class Forwarder {
         context.counters().passed.increment();
         PassThrough relay =
                 create(exchange, request, reason, notStored, context.clock().nanoTime());
-
-        // Other sites are recognized from their fills, which an observed site does not send.
-        boolean isSampled = notStored == Storability.Reason.OBSERVED;
-        OriginListener listener =
-                watcher.apply(isSampled ? upstreams.sampling(request.group(), relay) : relay);
-        relay.start(length -> send(exchange, request, head, length, listener));
+        OriginListener listener = watcher.apply(relay);
+        boolean isForCache = notStored == Storability.Reason.OBSERVED;
+        relay.start(length -> send(exchange, request, head, length, isForCache, listener));
     }
 
     /**
@@ -122,7 +119,7 @@ public final class Forwarder {
                             relay.startBodyless(call, call::cancel);
                         },
                         fallback);
-        hit.await(exchange, send(exchange, request, head, 0, hit));
+        hit.await(exchange, send(exchange, request, head, 0, /* isForCache= */ false, hit));
     }
 
     private OriginCall send(
@@ -130,6 +127,7 @@ public final class Forwarder {
             CacheRequest request,
             RequestHead head,
             long bodyLength,
+            boolean isForCache,
             OriginListener listener) {
         Caller caller =
                 Caller.of(
@@ -139,21 +137,19 @@ public final class Forwarder {
                         request.urls(),
                         request.route());
         EventLoop loop = exchange.eventLoop();
-        return upstreams
-                .callWrapper()
-                .start(
-                        new CallWrapper.Request(
-                                loop,
-                                request.key(),
-                                head,
-                                bodyLength,
-                                caller,
-                                /* copy= */ null,
-                                () -> false),
-                        listener,
-                        (sent, next) ->
-                                upstreams.askOrigin(
-                                        loop, request.group(), sent, bodyLength, caller, next));
+        return upstreams.startWrapped(
+                new CallWrapper.Request(
+                        loop,
+                        request.key(),
+                        head,
+                        bodyLength,
+                        caller,
+                        isForCache,
+                        /* copy= */ null,
+                        () -> false),
+                listener,
+                (sent, next) ->
+                        upstreams.askOrigin(loop, request.group(), sent, bodyLength, caller, next));
     }
 
     /** Returns the request that the origin receives when a client's request bypasses the cache. */

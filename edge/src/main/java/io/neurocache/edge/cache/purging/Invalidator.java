@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Submits automatic purges, as opposed to those that an operator requests, and retries them until
  * they are committed. They come from changes that an origin announces (see {@link WritePurges}),
- * from the {@link BuildWatcher} and the {@link ContentWatcher}, from applications whose purge
- * requests have failed, and from unsafe requests such as POST (RFC 9111 §4.4).
+ * from the {@link Poller}, from applications whose purge requests have failed, and from unsafe
+ * requests such as POST (RFC 9111 §4.4).
  *
  * <p>After an unsafe request, the responses for its URL are {@linkplain Purge.Mode#INVALIDATE
  * invalidated} on this node immediately and on the other nodes asynchronously, so the client does

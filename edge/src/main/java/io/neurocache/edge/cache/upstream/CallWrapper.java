@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a feature outside the core change what an upstream seems to have sent. It sees the fills and
- * the requests that are passed through. Implementations are thread-safe and do not block.
+ * Lets a feature outside the core watch or change what an upstream seems to have sent. It sees the
+ * fills and the requests that are passed through. Implementations are thread-safe and do not block.
  */
 public interface CallWrapper {
     /**
@@ -21,6 +21,7 @@ public interface CallWrapper {
      * @param key the cache key of the requested URL
      * @param head the request that the origin gets
      * @param bodyLength the length of the request's body in bytes, or -1 if it is unknown
+     * @param isForCache whether this is a fill, or takes the place of one on an observed site
      * @param copy the stored response that the answer would replace, or null if there is none
      * @param isFromPeer tells whether a peer has sent the response, once its headers have arrived
      */
@@ -30,11 +31,16 @@ public interface CallWrapper {
             RequestHead head,
             long bodyLength,
             Caller caller,
+            boolean isForCache,
             @Nullable StaleCopy copy,
             BooleanSupplier isFromPeer) {
         /** Returns whether this is a GET or HEAD request without a body or a protocol upgrade. */
         public boolean isPlainRead() {
             return head.isRead() && bodyLength == 0 && !head.fields().contains("Upgrade");
+        }
+
+        Request withHead(RequestHead other) {
+            return new Request(loop, key, other, bodyLength, caller, isForCache, copy, isFromPeer);
         }
     }
 

@@ -25,7 +25,7 @@ record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream 
         RequestHead part = UpstreamRequestBuilder.withRange(toOrigin, request.fields());
         Slice slice = Slice.ofKey(call.request.key());
         if (slice == null) {
-            return send(part, new SamplingListener(group, call.selector.samples, listener));
+            return send(part, listener);
         }
         SliceTranslator translator = new SliceTranslator(slice, part, listener);
         return send(translator.toOrigin(), translator);

@@ -51,11 +51,7 @@ public final class UpstreamCall extends ForwardingCall {
         this.loop = loop;
         this.request = request;
         OriginListener whole = request.isProbe() ? new ProbeListener(this, listener) : listener;
-        this.listener =
-                new DigestVerifier(
-                        request.toOrigin().method(),
-                        request.key(),
-                        selector.observed(request, whole));
+        this.listener = new DigestVerifier(request.toOrigin().method(), request.key(), whole);
     }
 
     /** Returns how much of the object the response contains, once its headers have arrived. */
@@ -143,18 +139,17 @@ public final class UpstreamCall extends ForwardingCall {
                         request.toOrigin(),
                         /* bodyLength= */ 0,
                         request.caller(),
+                        /* isForCache= */ true,
                         request.copy(),
                         () -> peerInfo != null);
         try {
-            forwardTo(
-                    selector.callWrapper()
-                            .start(wrapped, listener, (_, next) -> ask(sources, next)));
+            forwardTo(selector.startWrapped(wrapped, listener, (_, next) -> ask(sources, next)));
         } catch (IllegalArgumentException rejected) {
             listener.failed(ResumingCall.unsendable(sources.getFirst(), rejected));
         }
     }
 
-    /** Delivers a recorded response, which has already passed the {@link CallWrapper}. */
+    /** Delivers a recorded response, which has already passed each {@link CallWrapper}. */
     void replay(RecordedUpstream recording) {
         forwardTo(ask(List.of(recording), listener));
     }

@@ -31,7 +31,6 @@ import io.neurocache.edge.model.config.Zones;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.EdgeCounters;
-import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.tls.PeerKey;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,9 +40,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -92,13 +91,7 @@ public final class UpstreamSelector {
 
     private volatile PeerKey ownKey = PeerKey.NONE;
 
-    volatile OriginSample.Selector samples = (_, _) -> null;
-
-    private volatile BiFunction<FetchRequest, OriginListener, OriginListener> observer =
-            (_, next) -> next;
-
-    private volatile CallWrapper callWrapper =
-            (request, listener, send) -> send.apply(request.head(), listener);
+    private final List<CallWrapper> wrappers = new CopyOnWriteArrayList<>();
 
     private volatile ToIntFunction<String> sitePortOf = _ -> 0;
     private volatile IntConsumer onSitePort = _ -> {};
@@ -131,44 +124,22 @@ public final class UpstreamSelector {
         onSitePort = onReported;
     }
 
-    /** Sets the selector that decides which origin responses are sampled. */
-    public void sampleOrigins(OriginSample.Selector selector) {
-        samples = selector;
+    /** Adds a wrapper, which is closer to the upstream than those that were added before it. */
+    public void addWrapper(CallWrapper wrapper) {
+        wrappers.add(wrapper);
     }
 
-    /** Sets the function that can wrap the listener of each fetch in order to see the response. */
-    public void observeFetches(BiFunction<FetchRequest, OriginListener, OriginListener> wrapper) {
-        observer = wrapper;
-    }
-
-    /** Sets the wrapper of the fills and of the requests that are passed through. */
-    public void wrapCalls(CallWrapper wrapper) {
-        callWrapper = wrapper;
-    }
-
-    public CallWrapper callWrapper() {
-        return callWrapper;
-    }
-
-    /** Wraps the listener of a fetch. */
-    OriginListener observed(FetchRequest fetch, OriginListener listener) {
-        return observer.apply(fetch, listener);
-    }
-
-    /** Returns a listener that submits a forwarded response for sampling and passes it on. */
-    public OriginListener sampling(OriginGroup group, OriginListener next) {
-        return new SamplingListener(group, samples, next);
-    }
-
-    /**
-     * Submits the response to one of the node's own requests, such as a build check, for sampling.
-     */
-    public void offerSample(OriginGroup group, OriginSample sample) {
-        Consumer<OriginSample> consumer = samples.select(group, sample.head());
-        if (consumer != null) {
-            int length = Math.min(sample.body().length(), OriginSample.MAX_BODY_BYTES);
-            consumer.accept(new OriginSample(sample.head(), sample.body().substring(0, length)));
+    /** Starts a call inside all wrappers, as described in {@link CallWrapper#start}. */
+    public OriginCall startWrapped(
+            CallWrapper.Request request,
+            OriginListener listener,
+            BiFunction<RequestHead, OriginListener, OriginCall> send) {
+        BiFunction<RequestHead, OriginListener, OriginCall> wrapped = send;
+        for (CallWrapper wrapper : wrappers.reversed()) {
+            BiFunction<RequestHead, OriginListener, OriginCall> inner = wrapped;
+            wrapped = (head, next) -> wrapper.start(request.withHead(head), next, inner);
         }
+        return wrapped.apply(request.head(), listener);
     }
 
     /** Replaces the set of peers. Connections to removed peers close automatically. */

@@ -2,20 +2,22 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
-import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.AbsoluteUrl;
+import io.neurocache.edge.http.rules.MediaTypes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of {@code purge-on-build}, which specifies how to find out which build of an
- * application is running, or which version its content has.
+ * An entry of {@code purge-on-build}, which specifies how to find out which build of an application
+ * is running, or which version its content has.
  *
  * @param paths the path and query to request, followed by any alternatives
  * @param headers the names of the response headers that identify the build
@@ -41,11 +43,17 @@ public record BuildMarker(
         EXPIRE
     }
 
-    static @Nullable BuildMarker read(Mapping from, String key) {
-        Mapping nested = from.mapping(key, List.of("path", HEADER, BODY, "every", "then"));
-        if (nested == null) {
-            return null;
-        }
+    static List<BuildMarker> readAll(Mapping from, String key) {
+        List<String> known = List.of("path", HEADER, BODY, "every", "then");
+        Mapping only = from.isMapping(key) ? from.mapping(key, known) : null;
+        List<Mapping> entries =
+                only == null
+                        ? from.atMost(key, MAX_ENTRIES, from.mappings(key, known))
+                        : List.of(only);
+        return entries.stream().map(entry -> read(from, key, entry)).toList();
+    }
+
+    private static BuildMarker read(Mapping from, String key, Mapping nested) {
         if (!nested.names().contains(HEADER) && !nested.names().contains(BODY)) {
             from.addAtValue(key, "\"" + key + "\" requires \"response-header\" or \"body\"");
         }
@@ -79,17 +87,46 @@ public record BuildMarker(
         }
     }
 
+    public boolean isForBuild() {
+        return effect == Effect.PURGE;
+    }
+
     /**
-     * Returns a digest of the parts of a response that identify the build, or null if the response
-     * has no such parts.
+     * Returns the version that a response shows, or null if it shows none.
+     *
+     * <p>An application without a home page reveals its build on its error page. The version of the
+     * content is never read from HTML, which may come from a firewall. It is read from a redirect,
+     * because WordPress sets a feed's headers before a plugin redirects it.
      */
-    public @Nullable String buildOf(Fields response, String content) {
-        Set<String> parts = new TreeSet<>();
-        headers.forEach(name -> parts.addAll(response.all(name)));
-        for (Pattern expression : body) {
-            expression.matcher(content).results().forEach(match -> parts.add(match.group()));
+    public @Nullable String versionOf(ResponseHead head, String content) {
+        boolean isUsable =
+                isForBuild()
+                        ? head.status() == 200 || head.status() == 404
+                        : (head.status() == 200 || AbsoluteUrl.isRedirect(head))
+                                && !MediaTypes.of(head.fields()).equals("text/html");
+        if (!isUsable) {
+            return null;
         }
-        return parts.isEmpty() ? null : Sha256.hex(parts.toString());
+        String ofHeaders =
+                digest(headers.stream().flatMap(name -> head.fields().all(name).stream()));
+        String ofBody =
+                digest(
+                        body.stream()
+                                .flatMap(each -> each.matcher(content).results())
+                                .map(MatchResult::group));
+        return ofHeaders.isEmpty() && ofBody.isEmpty() ? null : ofHeaders + "/" + ofBody;
+    }
+
+    private static String digest(Stream<String> parts) {
+        List<String> sorted = parts.distinct().sorted().toList();
+        return sorted.isEmpty() ? "" : Sha256.hex(sorted.toString());
+    }
+
+    /**
+     * Returns whether two versions were both read from a body, and differ at most in the headers.
+     */
+    public static boolean haveSameBody(String version, String other) {
+        return !version.endsWith("/") && other.endsWith(version.substring(version.indexOf('/')));
     }
 
     @Override

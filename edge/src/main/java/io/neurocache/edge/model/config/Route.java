@@ -478,21 +478,16 @@ public final class Route {
      * responses that were stored without it are not served.
      */
     public @Nullable String buildTag() {
-        if (markerFor(BuildMarker.Effect.PURGE) == null) {
+        if (markers().stream().noneMatch(BuildMarker::isForBuild)) {
             return null;
         }
         String tag = "neurocache-build:" + site;
         return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
     }
 
-    /** Returns what to poll for changes that expire the pages, or null if nothing is polled. */
-    public @Nullable BuildMarker contentMarker() {
-        return markerFor(BuildMarker.Effect.EXPIRE);
-    }
-
-    private @Nullable BuildMarker markerFor(BuildMarker.Effect effect) {
-        BuildMarker marker = find(RouteKey.PURGE_ON_BUILD);
-        return marker == null || marker.effect() != effect || origins.isEmpty() ? null : marker;
+    /** Returns what to poll for changes that do not pass through the node. */
+    public List<BuildMarker> markers() {
+        return origins.isEmpty() ? List.of() : get(RouteKey.PURGE_ON_BUILD);
     }
 
     /** Returns the implicit tags of the site's wildcard hosts, which cannot be purged by prefix. */

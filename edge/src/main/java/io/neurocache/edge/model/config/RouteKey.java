@@ -217,11 +217,11 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /**
-     * The page to poll in order to detect a new build of the application. A new build purges the
-     * pages of every route that has this setting.
+     * The URLs to poll in order to detect a new build of the application, or new content. A new
+     * build purges the pages of every route that has this setting.
      */
-    public static final RouteKey<BuildMarker> PURGE_ON_BUILD =
-            RouteKey.<BuildMarker>of("purge-on-build", BuildMarker::read).scope(Scope.OWN_ORIGIN);
+    public static final RouteKey<List<BuildMarker>> PURGE_ON_BUILD =
+            of("purge-on-build", BuildMarker::readAll).byDefault(List.of()).scope(Scope.OWN_ORIGIN);
 
     public static final RouteKey<List<String>> LIFT =
             list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);

@@ -366,8 +366,8 @@ final class Metrics {
                 s -> s.received(FOR_VISITORS::contains));
         predict.json(
                 "received_for_polls",
-                "Requests that reached an origin with the purpose poll or build-check.",
-                s -> s.received(Purpose::isPoll));
+                "Requests that reached an origin with the purpose poll.",
+                s -> s.received(Purpose.POLL::equals));
         predict.json(
                 "spent{mechanism}",
                 "Requests that reached an origin because of each mechanism.",
