@@ -9,10 +9,10 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.model.config.StaleWindow;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -167,9 +167,9 @@ class PrefetchBudgetTest {
             // Some oddities have guessed lifetimes, and such pages are not prefetched by default.
             Rule rule =
                     Rules.of(Glob.of("**"), List.of(origin.address()))
-                            .with(RouteKey.PREFETCH, true);
+                            .with(RouteKey.PREFETCH, Prefetch.ON);
             if (plan.oddity.fields.contains("Cache-Control")) {
-                rule = rule.with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF);
+                rule = rule.with(RouteKey.STALE_WHILE_REVALIDATE, Duration.ZERO);
             }
             rig =
                     VirtualEdge.startObserved(

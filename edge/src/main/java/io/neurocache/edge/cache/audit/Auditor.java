@@ -1,10 +1,9 @@
 package io.neurocache.edge.cache.audit;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.ContentKind;
 import io.neurocache.base.LruTable;
 import io.neurocache.base.Sha256;
-import io.neurocache.base.staleness.ContentKind;
-import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.forwarding.PassThrough;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.HeapCopy;
@@ -24,7 +23,6 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -58,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe. Responses are compared on a background worker.
  */
-public final class Auditor implements ChangeTracker.Observer {
+public final class Auditor {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     /**
@@ -133,9 +131,7 @@ public final class Auditor implements ChangeTracker.Observer {
      */
     public boolean isDue(Exchange exchange, CacheRequest request, ObjectRef copy) {
         Route route = request.route();
-        if (route == null
-                || request.peer() != null
-                || !route.allowsExtraRequest(RouteKey.CHECK_HITS, copy.head().terms())) {
+        if (route == null || request.peer() != null || !route.mayCheck(copy.head().terms())) {
             return false;
         }
         return (isFollowUp(exchange, request, route) || isDrawn(route, copy))
@@ -197,14 +193,6 @@ public final class Auditor implements ChangeTracker.Observer {
         return isPaid;
     }
 
-    /** Counts stale responses as checked, because the refetch after them was such a comparison. */
-    @Override
-    public void staleResponsesChecked(
-            Route route, String key, boolean wereOutdated, long responses) {
-        AuditLog.Result result = wereOutdated ? AuditLog.Result.OUTDATED : AuditLog.Result.SAME;
-        context.counters().audit.checked(route.site(), key, result, responses);
-    }
-
     /** Counts a page view of a trial, which earns part of a request. */
     void viewed(Route route) {
         budgetOf(route).countView();
@@ -219,7 +207,7 @@ public final class Auditor implements ChangeTracker.Observer {
         Route route = Objects.requireNonNull(own.route());
         CheckBudget budget = budgetOf(route);
         // The request still has a visitor's credentials if the response varies by them.
-        if (route.allowsExtraRequest(RouteKey.CHECK_HITS, terms)
+        if (route.mayCheck(terms)
                 && !own.isSignedIn()
                 && !upstreams.origins().isFailing(own.group())
                 && budget.tryStartRequest(route)) {
