@@ -212,6 +212,22 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         return adviseWithoutPreset(obstacle);
     }
 
+    /**
+     * Returns the advice for a site whose visitors mostly wait for slow pages that have expired.
+     */
+    Advice keepWarm() {
+        return new Advice(
+                "Most visitors wait for slow pages that have expired",
+                fix(
+                        "Keep pages warm",
+                        "Visitors get the stored page at once, and the node refreshes it in the"
+                                + " background.",
+                        "A change that bypasses the node can stay visible for up to nine hours. The"
+                            + " node repeats requests for pages by itself, for up to an hour of the"
+                            + " origin's time a day.",
+                        List.of("stale-while-revalidate=9h", "prefetch=warm")));
+    }
+
     private Advice adviseWithoutPreset(Obstacle obstacle) {
         Preset preset = preset().orElse(null);
         String name = obstacle.name();
@@ -360,9 +376,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         return name.isEmpty() ? "" : " (" + name + ")";
     }
 
-    /**
-     * Under a preset, default-ttl does not extend to responses that the preset leaves out.
-     */
+    /** Under a preset, default-ttl does not extend to responses that the preset leaves out. */
     private static Change addLifetime(@Nullable Preset preset) {
         String how =
                 preset == null

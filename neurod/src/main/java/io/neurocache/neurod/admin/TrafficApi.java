@@ -182,7 +182,8 @@ record TrafficApi(
                             PageViews.of(
                                     Advisor.forPages(configured.get(name), isOnlySite),
                                     total.pages(),
-                                    samples.getOrDefault(name, List.of())),
+                                    samples.getOrDefault(name, List.of()),
+                                    causes()),
                             total.requests(),
                             total.cached(),
                             total.misses(),

@@ -21,6 +21,7 @@ import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.monitoring.traffic.PageCounts;
+import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import io.neurocache.neurod.monitoring.traffic.Traffic;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import java.io.IOException;
@@ -60,6 +61,7 @@ class FindingsTest {
     private final TrafficSampler sampler = new TrafficSampler(0);
     private final AtomicInteger edits = new AtomicInteger();
     private volatile Function<Conversation.Request, String> fields = _ -> FRESH;
+    private Duration renderTime = Duration.ZERO;
 
     /** Creates an origin that echoes the request's cookies in everything except style sheets. */
     private final FakeOrigin origin =
@@ -130,10 +132,13 @@ class FindingsTest {
         }
     }
 
-    private List<Finding> findings() {
+    private Causes causes() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        Causes causes = new Causes(url -> rig.edge().explain(url, none));
+        return new Causes(url -> rig.edge().explain(url, none));
+    }
 
+    private List<Finding> findings() {
+        Causes causes = causes();
         Traffic traffic =
                 sampler.read("", TrafficSampler.Window.MINUTES, 4_096).withReasons(causes::of);
         return Findings.in(traffic, routes, causes);
@@ -144,9 +149,35 @@ class FindingsTest {
         return PageViews.of(
                 Advisor.forPages(routes.sites().find("shop.example"), routes.hasOneSite()),
                 sampler.pages(),
-                sampler.read("", TrafficSampler.Window.HOUR, 4_096)
+                sampler
+                        .read("", TrafficSampler.Window.HOUR, 4_096)
                         .under(rig.edge().routes())
-                        .requests());
+                        .requests()
+                        .stream()
+                        .map(this::withRenderTime)
+                        .toList(),
+                causes());
+    }
+
+    /** Replaces a request's wait, which the edge measures on the real clock. */
+    private SampledRequest withRenderTime(SampledRequest each) {
+        return new SampledRequest(
+                each.site(),
+                each.revision(),
+                each.method(),
+                each.url(),
+                each.query(),
+                each.client(),
+                each.agent(),
+                each.pageView(),
+                each.isPrivate(),
+                each.obstacle(),
+                each.status(),
+                each.source(),
+                each.reason(),
+                each.bytes(),
+                each.originMicros() == 0 ? 0 : renderTime.toNanos() / 1000,
+                each.weight());
     }
 
     private PageCounts counts() {
@@ -181,6 +212,66 @@ class FindingsTest {
 
     private static void assertHit(String response) {
         assertThat(response).contains("; hit");
+    }
+
+    /** Lets a visitor open a page eight times, with two hours after each visit. */
+    private void visitRarely(String target, String agent) throws IOException {
+        for (int i = 0; i < 8; i++) {
+            get(VISITOR, target, agent, HTML);
+            rig.pass(Duration.ofHours(2));
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({
+        "preset: none, Cache-Control: max-age=60",
+        "preset: none, Cache-Control: s-maxage=60",
+        "stale-while-revalidate: 1m, Cache-Control: max-age=60",
+        "preset: generic, X-Powered-By: PHP"
+    })
+    void slowPagesThatExpireCanBeKeptWarm(String setting, String header) throws Exception {
+        start(setting);
+        fields = _ -> header;
+        renderTime = Duration.ofMillis(300);
+        visitRarely("/page", BROWSER);
+
+        assertThat(commands(obstacle())).containsExactly("stale-while-revalidate=9h prefetch=warm");
+        Fix fix = obstacle().fixes().getFirst();
+        assertThat(fix.risk()).contains("up to nine hours", "an hour of the origin's time a day");
+
+        apply(fix);
+        repeat(2, VISITOR, "/other", BROWSER, HTML);
+        rig.pass(Duration.ofHours(2));
+        assertHit(get(VISITOR, "/other", BROWSER, HTML));
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    20  | /page     | Mozilla/5.0 | max-age=60                  | preset: none
+                    300 | /page?a=1 | Mozilla/5.0 | max-age=60                  | preset: none
+                    300 | /page     | Googlebot   | max-age=60                  | preset: none
+                    300 | /page     | Mozilla/5.0 | max-age=60, must-revalidate | preset: none
+                    300 | /page     | Mozilla/5.0 | max-age=18000               | preset: none
+                    300 | /page     | Mozilla/5.0 | max-age=60                  | prefetch: warm
+                    300 | /page     | Mozilla/5.0 | max-age=60                  | prefetch: off
+                    300 | /page     | Mozilla/5.0 | max-age=60                  | allow: 198.51.100.1
+                    300 | /page     | Mozilla/5.0 | max-age=60                  | routes: [{ path: /page, stale-while-revalidate: off }]
+                    """)
+    void warmPagesAreNotOfferedWhereTheyWouldGainLittle(
+            int millis, String target, String agent, String lifetime, String setting)
+            throws Exception {
+        start(setting);
+        fields = _ -> "Cache-Control: " + lifetime;
+        renderTime = Duration.ofMillis(millis);
+        visitRarely(target, "User-Agent: " + agent);
+
+        assertThat(obstacle().title()).startsWith("Pages expire before their next visit");
+        assertThat(obstacle().fixes()).isEmpty();
     }
 
     @Test

@@ -88,14 +88,7 @@ public record FillTerms(
 
     private static Joining joiningFor(Purpose purpose) {
         return switch (purpose) {
-            case VISITOR,
-                    REPLACEMENT,
-                    REVALIDATION,
-                    SLICE,
-                    CHECK,
-                    POLL,
-                    RECOGNITION,
-                    HEALTH ->
+            case VISITOR, REPLACEMENT, REVALIDATION, SLICE, CHECK, POLL, RECOGNITION, HEALTH ->
                     Joining.SHARES;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL -> Joining.WAITS_BRIEFLY;
             case READ_AHEAD -> Joining.SHARES_SUCCESS;
