@@ -60,11 +60,7 @@ final class Candidate implements ResponseRules.Space {
         }
     }
 
-    /**
-     * Encodes a response's metadata, and tells the guard about its tags.
-     *
-     * @param validation the validation of the response that this one replaces, or null
-     */
+    /** Encodes a response's metadata, and tells the guard about its tags. */
     Candidate(
             FillServices services,
             FillRequest request,
