@@ -18,6 +18,7 @@ import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.RemovedSettings;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteEditor;
 import io.neurocache.neurod.common.http.BlockingRequests;
@@ -166,7 +167,7 @@ record ConfigApi(
                         ? config.current()
                         : config.version(Query.parseNumber("version", number))
                                 .orElseThrow(() -> new RequestException(404, "No such version."));
-        String text = number.isEmpty() ? currentText(found) : textOf(found);
+        String text = RemovedSettings.strip(number.isEmpty() ? currentText(found) : textOf(found));
         if (text.isBlank() && !number.isEmpty()) {
             throw new RequestException(404, NO_OWN_FILE);
         }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.staleness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -375,6 +376,14 @@ preset: astro                                                  |     1 | false
         body = "gone";
         assertThat(get()).contains(STALE);
         assertThat(get()).contains("gone");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stale-while-revalidate: auto", "max-outdated: 2%"})
+    void aRemovedSettingNamesItsReplacement(String setting) {
+        assertThatThrownBy(() -> configure(setting))
+                .hasMessageContaining('"' + setting + "\" has been removed")
+                .hasMessageContaining("stale-while-revalidate: 9h");
     }
 
     @Test

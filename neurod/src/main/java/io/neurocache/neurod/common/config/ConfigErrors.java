@@ -17,7 +17,7 @@ final class ConfigErrors {
     private static final int MAX_SHOWN_CHARS = 128;
 
     private final List<String> found = new ArrayList<>();
-    private final boolean checksCertificates;
+    private final boolean isForUse;
     private int unlisted;
 
     /**
@@ -25,11 +25,11 @@ final class ConfigErrors {
      * certificates count as errors.
      */
     ConfigErrors() {
-        this(true);
+        this(false);
     }
 
-    private ConfigErrors(boolean checksCertificates) {
-        this.checksCertificates = checksCertificates;
+    private ConfigErrors(boolean isForUse) {
+        this.isForUse = isForUse;
     }
 
     /**
@@ -38,11 +38,11 @@ final class ConfigErrors {
      * the other sites keep working.
      */
     static ConfigErrors forUse() {
-        return new ConfigErrors(false);
+        return new ConfigErrors(true);
     }
 
-    boolean checksCertificates() {
-        return checksCertificates;
+    boolean isForUse() {
+        return isForUse;
     }
 
     void add(String source, String message) {

@@ -84,12 +84,17 @@ public final class OriginsFile {
      */
     static Origins readShared(Path copy, SharedFiles files, ConfigErrors errors) {
         var yaml = new YamlFile(copy, EXPECTED, errors);
-        return origins(copy, yaml.read(), yaml.text(), files, errors);
+        Node root = yaml.read();
+        RemovedSettings.ignore(root);
+        return origins(copy, root, yaml.text(), files, errors);
     }
 
     static Origins parseShared(String text, SharedFiles files, ConfigErrors errors) {
-        return origins(
-                SHARED, new YamlFile(SHARED, EXPECTED, errors).parse(text), text, files, errors);
+        Node root = new YamlFile(SHARED, EXPECTED, errors).parse(text);
+        if (errors.isForUse()) {
+            RemovedSettings.ignore(root);
+        }
+        return origins(SHARED, root, text, files, errors);
     }
 
     static Origins parse(Path file, String text, ConfigErrors errors) {
@@ -102,6 +107,7 @@ public final class OriginsFile {
             String text,
             @Nullable SharedFiles sharedFiles,
             ConfigErrors errors) {
+        RemovedSettings.reject(file, root, errors);
         YamlMapping mapping =
                 YamlMapping.of(file, errors, inLongForm(root), "the file", FILE_KEYS, sharedFiles);
         if (mapping == null) {

@@ -177,7 +177,7 @@ final class SitesReader {
             return null;
         }
         var files = new CertificateSource.Files(file, keyFile == null ? file : keyFile);
-        if (site.errors.checksCertificates()) {
+        if (!site.errors.isForUse()) {
             site.file("cert", _ -> check(site, hosts, files));
         }
         return files;
