@@ -16,6 +16,7 @@ import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingTerms;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.NameHashes;
@@ -96,6 +97,52 @@ class StoredHeadTest {
         String lines =
                 new String(meta, bytes.position(), bytes.remaining(), StandardCharsets.US_ASCII);
         assertEquals("Cache-Tag: a, b\r\nX: y\r\n", lines);
+    }
+
+    @Test
+    void skipsThePaddingThatAnEarlierReleaseHasWritten() {
+        String lines = "Cache-Tag: a\r\nX: y\r\n";
+        byte[] meta = encode(1, "Cache-Tag", "a", "X", "y");
+        int tagsEnd = meta.length - lines.length();
+        byte[] padded =
+                ByteBuffer.allocate(meta.length + 20)
+                        .put(meta, 0, tagsEnd)
+                        .put("#".repeat(20).getBytes(StandardCharsets.US_ASCII))
+                        .put(meta, tagsEnd, lines.length())
+                        .put(1, (byte) (meta[1] | 0x20))
+                        .array();
+
+        StoredHead head = StoredHead.of(padded);
+        assertEquals(Fields.of("Cache-Tag", "a", "X", "y"), head.fields());
+        assertArrayEquals(meta, head.withIndex(FRESH, 1));
+    }
+
+    @Test
+    void aSlicedResponseGetsNoWindowForItsEstimatedLifetime() {
+        Fields whole = Fields.of("Last-Modified", "Thu, 01 Jan 2015 00:00:00 GMT");
+        String slices = Slices.of(whole, 1 << 30, Slices.MAX_SLICE_BYTES, 1).fieldValue();
+
+        assertEquals(70, storedWindowSeconds(whole));
+        assertEquals(0, storedWindowSeconds(whole.toBuilder().set(Slices.FIELD, slices).build()));
+    }
+
+    private static long storedWindowSeconds(Fields fields) {
+        var estimated =
+                new Freshness(
+                        0,
+                        0,
+                        10_000,
+                        0,
+                        70,
+                        0,
+                        false,
+                        false,
+                        false,
+                        false,
+                        true,
+                        Freshness.Source.HEURISTIC);
+        byte[] meta = StoredHead.of(encode(1)).withFields(fields).withIndex(estimated, 1);
+        return StoredHead.of(meta).freshness().staleWhileRevalidateSeconds();
     }
 
     @Test

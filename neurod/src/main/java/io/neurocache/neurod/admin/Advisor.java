@@ -203,8 +203,8 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                     "The application does not mark its pages as cacheable",
                     fix(
                             "Cache pages for guests",
-                            "The generic preset caches them for a minute for visitors without a"
-                                    + " session.",
+                            "The generic preset caches them for visitors without a session, and"
+                                    + " refreshes them when they are a minute old.",
                             "Use it only if all of those visitors may see the same pages. A cart"
                                     + " should stay uncached.",
                             List.of("preset=generic")));
@@ -360,9 +360,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         return name.isEmpty() ? "" : " (" + name + ")";
     }
 
-    /**
-     * Under a preset, default-ttl does not extend to responses that the preset leaves out.
-     */
+    /** Under a preset, default-ttl does not extend to responses that the preset leaves out. */
     private static Change addLifetime(@Nullable Preset preset) {
         String how =
                 preset == null

@@ -475,7 +475,8 @@ class UnfitPagesTest {
         for (String hash :
                 List.of("9f8a7b6c5d4e3f2a1b0c", "0123456789abcdef", "fedcba9876543210")) {
             answer = _ -> ok(HTML, "<script src=/" + hash + ".js></script>" + PAGE);
-            assertThat(visit(2)).allMatch(page -> page.contains(hash));
+            // The first visitor may get the expired page, and the second confirms the new one.
+            assertThat(visit(3).subList(1, 3)).allMatch(page -> page.contains(hash));
             assertThat(status()).contains("; hit");
             assertThat(reported()).isEmpty();
             rig.pass(Duration.ofMinutes(2));

@@ -130,6 +130,8 @@ class GenericPresetTest {
         assertThat(rig.get("/p", "Authorization", "Bearer 1").body()).isEqualTo(FOR_VISITOR);
 
         rig.pass(Duration.ofSeconds(61));
+        assertThat(status("/p")).contains("hit; ttl=-");
+        rig.pass(Duration.ofMinutes(61));
         assertThat(status("/p")).contains("fwd=stale", "stored");
     }
 

@@ -87,7 +87,11 @@ class InspectionSimulationTest {
                     List<String> seen = new ArrayList<>();
                     List.of(node, node, 2, 2, 3, 3, node, 2, 3)
                             .forEach(id -> seen.addAll(getAll(id, "/%d", Fields.EMPTY)));
-                    assertThat(seen).doesNotHaveDuplicates();
+                    // The copies from before the change are served once more.
+                    assertThat(seen)
+                            .filteredOn(each -> each.contains("session="))
+                            .hasSize(8 * URLS)
+                            .doesNotHaveDuplicates();
                 });
     }
 

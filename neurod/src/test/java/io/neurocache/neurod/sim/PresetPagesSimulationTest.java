@@ -55,7 +55,7 @@ class PresetPagesSimulationTest {
     void noSimulationViolatesAnInvariant(Seeds seeds) {
         Map<String, Long> counts = new TreeMap<>();
         seeds.forEach(
-                TestSize.of(2, 8),
+                TestSize.of(4, 8),
                 seed ->
                         NodeSimulation.liveWithPresetPages(
                                 seed, counts, seeds.isReplay() ? System.out::println : null));

@@ -62,8 +62,6 @@ final class Candidate implements ResponseRules.Space {
 
     /**
      * Encodes a response's metadata, and tells the guard about its tags.
-     *
-     * @param validation the validation of the response that this one replaces, or null
      */
     Candidate(
             FillServices services,

@@ -157,7 +157,7 @@ final class OriginsFileTest {
                         StorePolicy.Caching.AS_STATED,
                         /* compresses= */ false,
                         Map.of(),
-                        StaleWindow.OFF,
+                        new StaleWindow(0, false, true, StorePolicy.UNLIMITED),
                         Set.of(),
                         KeyFields.NONE,
                         0,
