@@ -472,7 +472,6 @@ sites:
   shop.example:
     origin: http://127.0.0.1:$origin_port
     routes:
-      - { path: /short, stale-while-revalidate: auto }
       - { path: "/shop/**", stale-while-revalidate: 1h }
   blog.example:
     origin: http://localhost:$origin_port

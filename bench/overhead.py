@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
-"""Measures the share of a node's CPU time that goes to tracking changes and to checking hits.
+"""Measures the share of a node's CPU time that goes to checking hits.
 
-Visitors request HTML pages over TLS at a constant rate, from a node with
-`stale-while-revalidate: auto`. The test runs once with pages that never change, and once with pages
-that contain a nonce, which take more work to check.
+Visitors request HTML pages over TLS at a constant rate. The test runs once with pages that never
+change, and once with pages that contain a nonce, which take more work to check.
 
 The share is smaller than the variation between two runs, so the script uses a profile instead of
-comparing runs. It counts the JDK Flight Recorder's CPU time samples that belong to either feature.
-The checks are also charged for their part of the origin client's work. The total excludes garbage
+comparing runs. It counts the JDK Flight Recorder's CPU time samples that belong to the checks.
+They are also charged for their part of the origin client's work. The total excludes garbage
 collection, JIT compilation and prediction. Build the project first.
 
 On Debian: apt install iproute2
@@ -30,10 +29,10 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from launcher import ROOT  # noqa: E402
-from sites import ORIGIN_PORT, Server  # noqa: E402
-from stale import NEUROCACHE_PORT, enter_namespace, run_node  # noqa: E402
+from launcher import ROOT, is_listening  # noqa: E402
+from sites import ORIGIN_PORT, Server, enter_namespace  # noqa: E402
 
+NEUROCACHE_PORT = 9001
 PAGES = 100
 PARAGRAPHS = 150  # This makes a page about 50 KB long.
 LIFETIME_SECONDS = 60
@@ -45,7 +44,6 @@ WARM_UP_HOST = "warm-up.localhost"
 # A sample belongs to the first part whose pattern matches its stack trace.
 PARTS = {
     "excluded": r"jdk\.jfr\.|Thread = \"[^\"]*(JFR|Attach|predict)",
-    "tracking": r"base\.staleness\.|\.(ChangeTracker|ChangeRecord|Refetch|StaleRules)\b",
     "checks": r"cache\.audit\.|\.(Auditor|AuditLog|CheckBudget|CheckedHit|Observer)\b",
     "origin client": r"neurocache\.edge\.client\.",
     "other": "",
@@ -138,10 +136,9 @@ async def measure(node, origin, options):
     hits, check_requests = (after[name] - before[name] for name in ("hits", "check_requests"))
     samples = count_samples(recording)
     total = samples.total() - samples["excluded"]
-    tracking = samples["tracking"] / total
     checks = (samples["checks"] + samples["origin client"] * check_requests / max(1, origin.requests)) / total
     counts = (hits, origin.requests - check_requests, check_requests, total)
-    return [f"{count:,}" for count in counts] + [f"{share:.2%}" for share in (tracking, checks, tracking + checks)]
+    return [f"{count:,}" for count in counts] + [f"{checks:.2%}"]
 
 
 def main():
@@ -151,14 +148,16 @@ def main():
     options = parser.parse_args()
     enter_namespace()
     cores = ",".join(map(str, os.sched_getaffinity(0)))
-    site = {"origin": f"http://127.0.0.1:{ORIGIN_PORT}", "preset": "none", "stale-while-revalidate": "auto"}
-    print("| pages | hits | refetches | requests for checks | CPU samples | change tracking | checks | both |")
-    print("|---|---|---|---|---|---|---|---|")
+    site = {"origin": f"http://127.0.0.1:{ORIGIN_PORT}", "preset": "none", "stale-while-revalidate": "1m"}
+    print("| pages | hits | refetches | requests for checks | CPU samples | checks |")
+    print("|---|---|---|---|---|---|")
     for name, has_nonce in (("unchanging", False), ("with a nonce", True)):
         with contextlib.ExitStack() as cleanup:
             work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
             server = Server(cleanup, work, NEUROCACHE_PORT, cores)
-            node = run_node(server, "https", {"localhost": site, WARM_UP_HOST: site})
+            node = server.node("--slab-size", "64m", origins={
+                "listen": [{"https": f"127.0.0.1:{server.port}"}], "sites": {"localhost": site, WARM_UP_HOST: site}})
+            node.launch(lambda: is_listening(server.port))
             cells = asyncio.run(measure(node, Origin(has_nonce), options))
             print(f"| {name} | {' | '.join(cells)} |", flush=True)
 

@@ -15,11 +15,11 @@ from launcher import NEUROD  # noqa: E402
 
 
 def replay(args, log, *options):
-    """Returns the share of waits, the share of stale responses, and the origin's requests."""
+    """Returns the share of waits and the origin's requests."""
     command = [args.neurod, "replay", log, "--ttl", args.ttl, "--model", args.model,
                "--sizes", "100%", "--policies", "lru", "-o", "csv", *options]
     row = next(csv.DictReader(subprocess.check_output(command, text=True).splitlines()))
-    return 1 - float(row["object_hit"]), float(row["stale"]), int(row["origin_requests"])
+    return 1 - float(row["object_hit"]), int(row["origin_requests"])
 
 
 def main():
@@ -30,14 +30,13 @@ def main():
     parser.add_argument("--neurod", default=NEUROD)
     args = parser.parse_args()
     for log in args.logs:
-        for name, options in (("without auto", []), ("with auto", ["--stale-while-revalidate", "auto"])):
-            waits, stale, fetches = replay(args, log, *options, "--prefetch-budget", "0")
-            waits_left, _, all_fetches = replay(args, log, *options)
-            # Without prefetching, each wait and each stale response causes one fetch.
-            requests = fetches / (waits + stale)
-            avoided = round((waits - waits_left) * requests)
-            extra = all_fetches - fetches
-            print(f"{log}, {name}: {extra} extra requests avoid {avoided} of {waits * requests:.0f} waits")
+        waits, fetches = replay(args, log, "--prefetch-budget", "0")
+        waits_left, all_fetches = replay(args, log)
+        # Without prefetching, each wait causes one fetch.
+        requests = fetches / waits
+        avoided = round((waits - waits_left) * requests)
+        extra = all_fetches - fetches
+        print(f"{log}: {extra} extra requests avoid {avoided} of {waits * requests:.0f} waits")
 
 
 if __name__ == "__main__":

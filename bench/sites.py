@@ -751,6 +751,17 @@ def parse_options(parser):
     return options
 
 
+def enter_namespace():
+    """Restarts the script in its own network and mount namespaces, and makes SIGTERM run the cleanup code."""
+    os.environ["PATH"] += ":/usr/sbin"
+    if "NEURO_BENCH_NAMESPACE" not in os.environ:
+        as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
+        os.execvpe("unshare", ["unshare", "--net", "--mount", *as_user, sys.executable, *sys.argv],
+                   os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     peers = list(PEERS)

@@ -36,7 +36,7 @@ import access_log  # noqa: E402
 import sites  # noqa: E402
 from access_log import EDIT, FILE, PAGE  # noqa: E402
 from launcher import NEUROD, Clock, Failure, Node, Program, is_listening  # noqa: E402
-from stale import enter_namespace  # noqa: E402
+from sites import enter_namespace  # noqa: E402
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 HOST, PROBE_HOST = "blog.example", "probe.example"

@@ -20,6 +20,7 @@ import asyncio
 import contextlib
 import os
 import random
+import re
 import statistics
 import sys
 import time
@@ -28,7 +29,7 @@ from functools import partial
 
 sys.dont_write_bytecode = True
 from launcher import NEUROD, Node, form_cluster  # noqa: E402
-from stale import MEDIA_TYPES, enter_namespace, get, moments  # noqa: E402
+from sites import enter_namespace  # noqa: E402
 
 HOST = "example.com"
 ZONES = ("first", "second")
@@ -40,6 +41,30 @@ LOCAL_SHARE = 0.3
 VIEWS_PER_SECOND = (4, 2)
 # The offsets from a node's site port. Peers reach a port through a relay at a further offset.
 EDGE, RAFT, RELAY = 1, 2, 2
+MEDIA_TYPES = {"html": "text/html", "css": "text/css", "jpg": "image/jpeg"}
+
+
+def moments(rng, mean_gap, seconds):
+    """Returns the times of events that occur independently at a constant rate."""
+    times = [rng.expovariate(1 / mean_gap)]
+    while times[-1] < seconds:
+        times.append(times[-1] + rng.expovariate(1 / mean_gap))
+    return times[:-1]
+
+
+async def get(port, host, path, client="127.0.0.1"):
+    """Returns the headers and the body of a response."""
+    reader, writer = await asyncio.open_connection("127.0.0.1", port, local_addr=(client, 0))
+    with contextlib.closing(writer):
+        writer.write(f"GET {path} HTTP/1.0\r\nHost: {host}\r\nUser-Agent: Mozilla/5.0\r\n\r\n".encode())
+        async with asyncio.timeout(30):
+            head = (await reader.readuntil(b"\r\n\r\n")).decode()
+            # Do not wait for the connection to close, which nginx delays until its background update ends.
+            length = re.search(r"(?im)^content-length: (\d+)", head)
+            body = await (reader.readexactly(int(length[1])) if length else reader.read())
+    if not re.match(r"\S+ 200", head):
+        raise RuntimeError(f"unexpected response for {host}{path}:\n{head}")
+    return head, body
 
 
 def later(action, *arguments):
