@@ -203,8 +203,8 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                     "The application does not mark its pages as cacheable",
                     fix(
                             "Cache pages for guests",
-                            "The generic preset caches them for a minute for visitors without a"
-                                    + " session.",
+                            "The generic preset caches them for visitors without a session, and"
+                                    + " refreshes them when they are a minute old.",
                             "Use it only if all of those visitors may see the same pages. A cart"
                                     + " should stay uncached.",
                             List.of("preset=generic")));
