@@ -637,8 +637,7 @@ class ExplainTest {
         Origins origins = origins("origins: [{ pattern: \"**\", origin: \"http://localhost\" }]");
         try (VirtualEdge rig = start(origins)) {
             RequestHead request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
-            Forecast forecast =
-                    new Forecast(600, .25, Forecast.Decision.UNLIKELY);
+            Forecast forecast = new Forecast(600, .25, Forecast.Decision.UNLIKELY);
             Explanation explanation =
                     new Explanation(
                             rig.edge().explain("/", request),
@@ -1288,16 +1287,12 @@ class ExplainTest {
 
     @Test
     void aRefreshDecisionNamesTheMinimumChance() {
-        assertThat(
-                        ExplainedForecast.of(
-                                        new Forecast(
-                                                600, .399, Forecast.Decision.UNLIKELY))
-                                .text())
+        assertThat(ExplainedForecast.of(new Forecast(600, .399, Forecast.Decision.UNLIKELY)).text())
                 .endsWith("is 39 %.");
-        
-            assertThat(
-                            ExplainedForecast.of(new Forecast(600, .5, Forecast.Decision.REFRESH))
-                                    .decisionText())
-                    .contains("reaches the minimum of 40 %");
+
+        assertThat(
+                        ExplainedForecast.of(new Forecast(600, .5, Forecast.Decision.REFRESH))
+                                .decisionText())
+                .contains("reaches the minimum of 40 %");
     }
 }

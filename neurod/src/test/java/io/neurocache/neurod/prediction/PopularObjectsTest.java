@@ -1,6 +1,5 @@
 package io.neurocache.neurod.prediction;
 
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.protocol.CacheEntry;
@@ -23,6 +22,7 @@ import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

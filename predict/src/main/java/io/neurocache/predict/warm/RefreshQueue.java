@@ -66,7 +66,9 @@ final class RefreshQueue {
     private int nextRank;
     private boolean hasWarmPages;
 
-    /** Forgets all ranks, so that the URLs can be {@linkplain #addToRanking added} in a new order. */
+    /**
+     * Forgets all ranks, so that the URLs can be {@linkplain #addToRanking added} in a new order.
+     */
     void clearRanking() {
         due.clear();
         nextRank = 0;
@@ -103,7 +105,9 @@ final class RefreshQueue {
 
     /**
      * Returns whether the allowance covers a URL's refresh beyond the reserve for the URLs that
-     * rank higher. Every further edit will expire all of those. The reserve grows with the square root of the rank, so that it lasts the best ten pages for about twenty edits, and the best thousand for two.
+     * rank higher. Every further edit will expire all of those. The reserve grows with the square
+     * root of the rank, so that it lasts the best ten pages for about twenty edits, and the best
+     * thousand for two.
      *
      * <p>A single popular file with a short lifetime could use up any allowance. Where pages are
      * kept warm, other URLs therefore leave half of it alone.
