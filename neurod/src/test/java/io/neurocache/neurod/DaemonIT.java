@@ -593,7 +593,7 @@ final class DaemonIT {
             String shown = restarted.send("GET", "/admin/config?version=2", "").substring(4);
             assertThat(shown)
                     .contains("default-ttl: 1m", "stale-while-revalidate: 1h")
-                    .doesNotContain("auto", "max-outdated");
+                    .doesNotContain("auto", "max-outdated", " \n");
             settings().checkClusterOrigins(shown);
         }
     }

@@ -60,9 +60,7 @@ final class Candidate implements ResponseRules.Space {
         }
     }
 
-    /**
-     * Encodes a response's metadata, and tells the guard about its tags.
-     */
+    /** Encodes a response's metadata, and tells the guard about its tags. */
     Candidate(
             FillServices services,
             FillRequest request,

@@ -55,9 +55,9 @@ public final class RemovedSettings {
         for (NodeTuple entry : take(root).reversed()) {
             int from = text.offsetByCodePoints(0, entry.getKeyNode().getStartMark().getIndex());
             int to = text.offsetByCodePoints(0, entry.getValueNode().getEndMark().getIndex());
-            stripped =
-                    stripped.substring(0, from)
-                            + stripped.substring(to).replaceFirst("^\\s*, *", "");
+            String before = stripped.substring(0, from);
+            String after = stripped.substring(to).replaceFirst("^\\s*, *", "");
+            stripped = (after.startsWith("\n") ? before.stripTrailing() : before) + after;
         }
         return stripped;
     }
