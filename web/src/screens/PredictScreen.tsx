@@ -57,7 +57,9 @@ export function PredictScreen() {
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>
-            {pages === 0 ? null : <Warm pages={pages} warm={total(metrics, "predict.pages_warm")} />}
+            {pages === 0 ? null : (
+                <Warm pages={pages} warm={total(metrics, "predict.pages_warm")} />
+            )}
             <div className="saved">
                 <p className="figure" data-testid="saved">
                     {count(account?.waits ?? null)}{" "}
@@ -71,9 +73,7 @@ export function PredictScreen() {
                             sent in the background to spare visitors a wait.
                         </p>
                     )}
-                    {isOff ? (
-                        <p>Prefetching is off. Turn it on with neuroctl predict on.</p>
-                    ) : null}
+                    {isOff ? <p>Prefetching is off. Turn it on with neuroctl predict on.</p> : null}
                     {state.nodes.map(({ id, metrics }) => (
                         <ModelProblem key={id} id={id} metrics={metrics} />
                     ))}
@@ -192,7 +192,8 @@ function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
     if (models.length === 0) {
         return (
             <p className="calm">
-                No forecast has been checked yet. GPT-2 makes one for each object that two visitors have requested, and the result is known one lifetime later.
+                No forecast has been checked yet. GPT-2 makes one for each object that two visitors
+                have requested, and the result is known one lifetime later.
             </p>
         );
     }
@@ -200,8 +201,9 @@ function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
         <>
             <ForecastBars bins={bins} />
             <p>
-                For each object, {[...new Set(models)].join(" or ")} forecasts the chance of a visit within one lifetime. The forecasts are grouped by that chance. If they
-                are accurate, the two bars of each group are equally high.
+                For each object, {[...new Set(models)].join(" or ")} forecasts the chance of a visit
+                within one lifetime. The forecasts are grouped by that chance. If they are accurate,
+                the two bars of each group are equally high.
             </p>
         </>
     );
@@ -226,7 +228,11 @@ function Allowances({ allowances }: { allowances: readonly Allowance[] }) {
                     <code>{shortOrigin(origin)}</code>
                     <span className="soft">{waitingTime(spentSeconds)}</span>
                     <i>
-                        <i style={{ width: `${Math.min(1, spentSeconds / allowedSeconds || 0) * 100}%` }} />
+                        <i
+                            style={{
+                                width: `${Math.min(1, spentSeconds / allowedSeconds || 0) * 100}%`,
+                            }}
+                        />
                     </i>
                     <b>of {waitingTime(allowedSeconds)}</b>
                 </li>

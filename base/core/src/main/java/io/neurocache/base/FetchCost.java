@@ -1,9 +1,9 @@
 package io.neurocache.base;
 
 /**
- * The cost of fetching from an origin: a fixed price per request plus a price per byte. Eviction,
- * the prefetch budget and replay all use this measure, so that none of them can save requests by
- * wasting traffic, or vice versa.
+ * The cost of fetching from an origin: a fixed price per request plus a price per byte. Eviction
+ * and replay both use this measure, so that neither can save requests by wasting traffic, or vice
+ * versa.
  *
  * <p>Both prices must be finite and non-negative, and at least one must be positive.
  *

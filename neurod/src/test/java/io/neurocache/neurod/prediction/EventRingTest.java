@@ -51,7 +51,7 @@ class EventRingTest {
             Event event = ring.peek();
             if (event != null) {
                 int id = (int) event.freshMillis;
-                assertEquals(-event.nanos, event.freshMillis);
+                assertEquals(-event.nanos, event.lifetimeMillis);
                 assertEquals(event.nanos, Math.max(event.nanos, last[id] + 1));
                 last[id] = event.nanos;
                 ring.remove();
@@ -94,7 +94,7 @@ class EventRingTest {
             if (event != null) {
                 event.freshMillis = id;
                 event.nanos = i;
-                event.freshMillis = -i;
+                event.lifetimeMillis = -i;
                 ring.publish(event);
             }
         }

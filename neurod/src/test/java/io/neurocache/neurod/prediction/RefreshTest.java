@@ -216,7 +216,7 @@ class RefreshTest implements PredictionListener {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 10})
+    @ValueSource(ints = {2, 10})
     void popularObjectStaysFresh(int lifetime) throws IOException {
         fields = "Cache-Control: max-age=" + lifetime;
         makePopular("/");

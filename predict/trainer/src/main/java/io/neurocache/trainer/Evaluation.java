@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * Measures the waits that a forecaster's refreshes avoid and the extra origin requests that they
  * cause. An object is refreshed whenever its chance reaches {@link Warmer#MIN_CHANCE}. There is no
- * budget and no track record, because both would hide the forecaster's mistakes. The simulation
+ * allowance, because that would hide the forecaster's mistakes. The simulation
  * assumes an unlimited cache, the same lifetime for all objects, and instant fetches.
  */
 final class Evaluation {
