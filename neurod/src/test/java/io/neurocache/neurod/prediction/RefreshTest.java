@@ -124,7 +124,6 @@ class RefreshTest implements PredictionListener {
     /** The validator never changes, as at an origin that relies on purges. */
     private void respond(Conversation.Request request, Conversation with)
             throws IOException, InterruptedException {
-        String content = body;
         with.await(held);
         String head = special.apply(request);
         if (isOriginDown) {
