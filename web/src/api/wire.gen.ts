@@ -427,7 +427,7 @@ export interface PrefetchLine {
     src?: number;
     key: string;
     score: number | null;
-    reason: "expiry" | "page" | "purge";
+    reason: "expiry" | "purge";
     /**
      * Sampling weight: the number of events that this one represents.
      */

@@ -224,7 +224,12 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                                 + " background.",
                         "A change that bypasses the node can stay visible for up to nine hours. The"
                             + " node repeats requests for pages by itself, for up to an hour of the"
-                            + " origin's time a day.",
+                            + " origin's time a day."
+                                + (preset().isEmpty()
+                                        ? " Without a preset, the node notices no edits, and the"
+                                              + " nine hours also apply to JSON and redirects that"
+                                              + " have a lifetime."
+                                        : ""),
                         List.of("stale-while-revalidate=9h", "prefetch=warm")));
     }
 

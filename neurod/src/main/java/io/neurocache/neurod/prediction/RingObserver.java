@@ -166,7 +166,9 @@ public final class RingObserver implements CacheObserver {
                 && switch (response.source()) {
                     // After a miss, a stale response is served only if the origin has failed.
                     case STALE -> true;
-                    case MISS, PASS -> response.status() >= 500;
+                    // Any client can provoke an error that passes through, as with an unknown
+                    // method.
+                    case MISS -> response.status() >= 500;
                     default -> false;
                 };
     }

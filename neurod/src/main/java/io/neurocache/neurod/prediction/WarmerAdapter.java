@@ -6,6 +6,7 @@ import io.neurocache.base.Hashes;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
@@ -188,15 +189,17 @@ final class WarmerAdapter implements WarmedCache {
         if (!visit.isCrawler()) {
             calibration.requested(event.key, now);
         }
-        // Pages are remembered even under prefetch: off, so that turning it on takes effect sooner.
+        // Pages are remembered even under prefetch: off, so that turning it on takes effect at
+        // once.
         Route route = Objects.requireNonNull(event.route);
-        boolean isEligible = route.mayRefresh(event.key);
+        boolean isEligible = route.mayRefreshQueryOf(event.key);
         var response =
                 new Response(
                         event.isHtml && isEligible,
-                        event.isHit,
                         event.freshMillis / MILLIS,
-                        isEligible && route.mayPrefetch() ? event.lifetimeMillis / MILLIS : 0,
+                        isEligible && (event.isHtml || route.mayPrefetch())
+                                ? event.lifetimeMillis / MILLIS
+                                : 0,
                         event.variant);
         warmer.served(visit, response, now);
     }
@@ -299,13 +302,13 @@ final class WarmerAdapter implements WarmedCache {
                     case FORBIDDEN -> State.FORBIDDEN;
                 };
         return new Copy(
-                state, copy.freshMillis() / MILLIS, copy.keepsPagesWarm(), copy.isOriginBusy());
+                state, copy.freshMillis() / MILLIS, copy.warmFromSeconds(), copy.isOriginBusy());
     }
 
     @Override
     public void refresh(String key, String variant, Reason reason, double chance) {
         running++;
-        listener.prefetchStarted(key, reason, chance);
+        listener.prefetchStarted(CacheKey.unconditional(key), reason, chance);
         double start = now();
         refresher.refresh(
                 key,

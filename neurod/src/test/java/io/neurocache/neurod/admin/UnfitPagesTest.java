@@ -362,6 +362,58 @@ class UnfitPagesTest {
         assertThat(visit(4, "User-Agent", "Firefox")).containsOnly(PAGE);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "warm, true, false, true",
+        "warm, true, true, false",
+        "warm, false, false, false",
+        "on, true, false, false"
+    })
+    void onAWarmSiteACrawlerConfirmsAPageWithTheLayoutThatReadersGet(
+            String prefetch, boolean hadReader, boolean isChallenged, boolean isStored)
+            throws Exception {
+        start(GENERIC + ", prefetch: " + prefetch);
+        String menu = "<nav>Home Archive About Contact Weather Tides Ferries Imprint</nav>";
+        answer = _ -> ok(HTML, menu + PAGE);
+        for (int i = 0; hadReader && i < 2; i++) {
+            rig.get("/popular", "User-Agent", "Mozilla/5.0");
+        }
+        answer =
+                _ ->
+                        ok(
+                                HTML,
+                                isChallenged
+                                        ? CHALLENGE
+                                        : menu
+                                                + "<html><title>Boats</title>The harbor has"
+                                                + " boats.</html>");
+
+        visit(2, "User-Agent", "ExampleBot");
+
+        assertThat(status("User-Agent", "Mozilla/5.0").contains("; hit")).isEqualTo(isStored);
+    }
+
+    @Test
+    void aCrawlerConfirmsNothingOnceTheNodeHasBeenChallenged() throws Exception {
+        start(GENERIC + ", prefetch: warm");
+        rig.get("/popular", "User-Agent", "Mozilla/5.0");
+        rig.get("/popular", "User-Agent", "Mozilla/5.0");
+        String inLayout = PAGE.replace("News", "Are you human?");
+        answer =
+                request ->
+                        ok(
+                                HTML,
+                                "Mozilla/5.0".equals(request.field("User-Agent"))
+                                        ? PAGE
+                                        : inLayout);
+        rig.pass(Duration.ofHours(2));
+        rig.get("/popular", "User-Agent", "Mozilla/5.0");
+
+        visit(3, "User-Agent", "ExampleBot");
+
+        assertThat(visit(1, "User-Agent", "Mozilla/5.0")).containsOnly(PAGE);
+    }
+
     @Test
     void aCrawlerConfirmsThatAPageWithMarksHasShrunk() throws Exception {
         start("preset: wordpress");

@@ -143,6 +143,21 @@ class PollsTest {
     }
 
     @Test
+    void anOutageBeforeTheFirstCountDoesNotSuspendTheCounts() throws Exception {
+        countStatus = 500;
+        startWithPost();
+        rig.pass(Duration.ofMinutes(35));
+        countStatus = 200;
+        rig.pass(Duration.ofMinutes(11));
+        get("/post/");
+
+        withdraw();
+        rig.pass(Duration.ofMinutes(11));
+
+        assertThat(get("/post/")).isEqualTo("new");
+    }
+
+    @Test
     void aWithdrawalIsNotHiddenByANewPost() throws Exception {
         startWithPost();
         withdraw();

@@ -363,6 +363,33 @@ preset: astro                                                  |     1 | false
     }
 
     @ParameterizedTest
+    @CsvSource({"404, 10", "200, 0"})
+    void aWindowUnderAPresetLeavesErrorsAndPagesThatAreNeverFreshAlone(int code, int maxAge)
+            throws Exception {
+        type = "text/html";
+        status = code;
+        headers = "ETag: \"1\"\r\nCache-Control: public, max-age=" + maxAge;
+        configure("preset: django, stale-while-revalidate: 9h");
+        get();
+        get();
+        rig.pass(Duration.ofMinutes(1));
+
+        assertThat(get()).doesNotContain(STALE);
+    }
+
+    @Test
+    void aFailedRefreshEndsTheOperatorsWindowOfAPageWithAStatedLifetime() throws Exception {
+        type = "text/html";
+        headers = "Cache-Control: public, max-age=10";
+        start("preset: generic, stale-while-revalidate: 9h");
+        status = 400;
+        body = "gone";
+
+        assertThat(get()).contains(STALE);
+        assertThat(get()).contains("gone");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"prefetch: off", "default-ttl: 5s", "stale-while-revalidate: 9h"})
     void onlyPeopleRefreshAGenericPageAndAFailureEndsItsWindow(String setting) throws Exception {
         servePages();

@@ -60,6 +60,9 @@ final class KnownUrl {
     /** Whether the copy has ended before it expired, and has not been fetched since. */
     boolean wasPurged;
 
+    /** Whether the cache had no copy when it was last asked. */
+    boolean isAbsent;
+
     /** Whether the URL is a page that is refreshed even if a visit is unlikely. */
     boolean isKeptWarm;
 
@@ -83,6 +86,7 @@ final class KnownUrl {
     private final long firstClient;
     private boolean isShared;
     private int variantLead;
+    private long lastVoter;
     private int failures;
 
     /** When the latest refresh began. */
@@ -123,7 +127,6 @@ final class KnownUrl {
         if (response.lifetimeSeconds() >= MIN_LIFETIME_SECONDS && follows(visit, response)) {
             variant = response.variant();
             stored(response.secondsLeft(), response.lifetimeSeconds(), now);
-            failures = response.isHit() ? failures : 0;
         }
         long before = history.visitCount();
         if (!visit.isCrawler()) {
@@ -138,22 +141,29 @@ final class KnownUrl {
 
     /**
      * Counts a vote for the response's variant, and returns whether that variant is in the lead.
+     * One client cannot vote twice in a row, so it cannot replace the variant on its own.
      */
     private boolean follows(Visit visit, Response response) {
         boolean isSame = response.variant().equals(variant);
-        if (visit.isCrawler()) {
-            return isSame || lifetime == 0;
+        if (!visit.isCrawler() && visit.client() != lastVoter) {
+            lastVoter = visit.client();
+            variantLead = Math.min(MAX_LEAD, variantLead + (isSame ? 1 : -1));
         }
-        boolean leads = isSame || variantLead == 0;
-        variantLead = Math.min(MAX_LEAD, variantLead + (leads ? 1 : -1));
-        return leads;
+        if (lifetime == 0 || variantLead < 0) {
+            variantLead = 1;
+            return true;
+        }
+        return isSame;
     }
 
     private void stored(double secondsLeft, double lifetimeSeconds, double now) {
         lifetime = lifetimeSeconds;
         history.setLifetime(lifetime);
+        boolean isNewCopy = now + secondsLeft > expires + Warmer.MAX_DELAY_SECONDS;
+        failures = isNewCopy ? 0 : failures;
         expires = now + secondsLeft;
         wasPurged = false;
+        isAbsent = false;
     }
 
     /** Records that a recent visit came from a browser. */
@@ -179,11 +189,11 @@ final class KnownUrl {
 
     /**
      * Returns the part of the ranking to which the URL belongs, where 0 comes first. The pages that
-     * are kept warm come first, starting with those that have been requested on a second occasion.
-     * A URL that a client has invented rarely is.
+     * are kept warm come first, starting with those that have been requested on a second occasion
+     * and whose last refresh did not fail. Invented URLs are rarely requested again.
      */
     int tier() {
-        return !isKeptWarm ? 2 : occasions > 1 ? 0 : 1;
+        return !isKeptWarm ? 2 : occasions > 1 && failures == 0 ? 0 : 1;
     }
 
     /**
@@ -193,7 +203,8 @@ final class KnownUrl {
      *     it, and would gain nothing from being offered it again at once.
      */
     void observe(Copy copy, boolean hasPurged, double now) {
-        isKeptWarm = isPage && copy.keepsPagesWarm();
+        isKeptWarm = isPage && lifetime >= copy.warmFromSeconds();
+        isAbsent = copy.state() == State.ABSENT;
         if (copy.secondsLeft() > 0) {
             stored(copy.secondsLeft(), lifetime, now);
         } else if (expires > now + Warmer.MAX_DELAY_SECONDS
@@ -228,8 +239,6 @@ final class KnownUrl {
     /**
      * Records the result of a refresh, and returns whether to plan the next one. After a failure,
      * that is left to the next ranking.
-     *
-     * @param purgedAt the time of the latest purge, which discards a response that is on its way
      */
     boolean ended(RefreshResult result, double purgedAt, double now) {
         if (result.lifetimeSeconds() >= MIN_LIFETIME_SECONDS) {
@@ -237,7 +246,7 @@ final class KnownUrl {
             failures = 0;
             return true;
         }
-        if (result.ending() == Ending.ANSWERED && purgedAt >= startedAt) {
+        if (wasDiscarded(result, purgedAt)) {
             wasPurged = true;
             expires = now;
             return true;
@@ -246,6 +255,16 @@ final class KnownUrl {
             failures = result.ending() == Ending.GONE ? MAX_FAILURES : failures + 1;
         }
         return false;
+    }
+
+    /** Returns whether a purge at the given time explains why a refresh has stored nothing. */
+    boolean wasDiscarded(RefreshResult result, double purgedAt) {
+        return result.ending() == Ending.ANSWERED && purgedAt >= startedAt;
+    }
+
+    /** Counts a server error for a visitor like a failed refresh. */
+    void failedForVisitor() {
+        failures++;
     }
 
     /** Writes what is needed to rank a page. Nothing about its clients is written. */

@@ -32,13 +32,19 @@ final class RefreshQueue {
     private static final int TOLERATED_FAILURES = 2;
 
     /**
-     * The corresponding number of URLs that are gone. Pages are often deleted together, but a
-     * firewall may also answer every request with a 404 or a redirect.
+     * The number of URLs that may be gone, or discarded by a purge, before a short pause. Both
+     * often happen many times in a row, but a firewall's answers can look the same.
      */
-    private static final int TOLERATED_GONE = 20;
+    private static final int TOLERATED_LOSSES = 20;
 
     private static final double MIN_BACKOFF_SECONDS = 60;
     private static final double MAX_BACKOFF_SECONDS = 3_600;
+
+    /**
+     * The longest pause after responses with status 200 that the cache has rejected. They may be a
+     * firewall's challenges, but also pages whose title or layout has changed.
+     */
+    private static final double MAX_REJECTION_BACKOFF_SECONDS = 300;
 
     /** The number of refreshes over which their cost is averaged. */
     private static final int RECENT_REFRESHES = 8;
@@ -59,9 +65,9 @@ final class RefreshQueue {
     private double givingWaySince = Double.NEGATIVE_INFINITY;
 
     private int failures;
+    private int losses;
     private double lastSeconds = Double.POSITIVE_INFINITY;
     private double costSeconds = MIN_COST_SECONDS;
-    private String lastFailedKey = "";
 
     private int nextRank;
     private boolean hasWarmPages;
@@ -168,8 +174,12 @@ final class RefreshQueue {
         return running != null && running.key.equals(key);
     }
 
-    /** Pays for the running refresh, and returns its URL. */
-    KnownUrl ended(RefreshResult result, double now) {
+    /**
+     * Pays for the running refresh, and returns its URL.
+     *
+     * @param purgedAt the time of the latest purge
+     */
+    KnownUrl ended(RefreshResult result, double purgedAt, double now) {
         KnownUrl url = Objects.requireNonNull(running);
         running = null;
         if (result.ending() == Ending.NOT_NEEDED) {
@@ -187,27 +197,33 @@ final class RefreshQueue {
             restUntil(now + Math.min(seconds, SLOW_SECONDS));
         }
         givingWaySince = now;
-        if (result.lifetimeSeconds() == 0 || seconds > SLOW_SECONDS) {
-            backOff(result.ending() == Ending.GONE ? TOLERATED_GONE : TOLERATED_FAILURES, now);
-        } else {
+        if (seconds > SLOW_SECONDS) {
+            backOff(MAX_BACKOFF_SECONDS, now);
+        } else if (result.lifetimeSeconds() > 0) {
             failures = 0;
+            losses = 0;
+        } else if (result.ending() != Ending.GONE && !url.wasDiscarded(result, purgedAt)) {
+            backOff(
+                    result.ending() == Ending.ANSWERED
+                            ? MAX_REJECTION_BACKOFF_SECONDS
+                            : MAX_BACKOFF_SECONDS,
+                    now);
+        } else if (++losses % TOLERATED_LOSSES == 0) {
+            pause(now);
         }
         return url;
     }
 
-    /** Records a server error for a visitor. One broken page does not count again and again. */
-    void failed(String key, double now) {
-        if (!key.equals(lastFailedKey)) {
-            lastFailedKey = key;
-            restUntil(now + MIN_BACKOFF_SECONDS);
-        }
+    /** Starts no refresh for a minute. */
+    void pause(double now) {
+        restUntil(now + MIN_BACKOFF_SECONDS);
     }
 
-    private void backOff(int tolerated, double now) {
+    private void backOff(double maxSeconds, double now) {
         failures++;
-        if (failures > tolerated) {
-            double seconds = Math.scalb(MIN_BACKOFF_SECONDS, failures - tolerated - 1);
-            restUntil(now + Math.min(seconds, MAX_BACKOFF_SECONDS));
+        if (failures > TOLERATED_FAILURES) {
+            double seconds = Math.scalb(MIN_BACKOFF_SECONDS, failures - TOLERATED_FAILURES - 1);
+            restUntil(now + Math.min(seconds, maxSeconds));
         }
     }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * them.
  *
  * <p>The forecaster sees no visits of known crawlers. Many other scripts pretend to be browsers, so
- * a visit has its full weight only if its client also loads one of the site's files. Pages that
- * only crawlers have requested come last, ordered by how often they were requested.
+ * a visit has its full weight only if its client also loads one of the site's files. Within a tier,
+ * pages that only crawlers have requested come last, ordered by how often they were requested.
  *
  * <p>Invented URLs cannot displace a site's pages. A URL enters the ranking only once two clients
  * have requested it, and {@linkplain KnownUrl#tier ranks low} until it is requested on a second
@@ -36,7 +36,7 @@ final class UrlRanking {
     private static final int MAX_NEWCOMER_BYTES = 4 << 20;
 
     /** The number of unknown pages that one client may add in a burst, and again within a day. */
-    private static final int MAX_NOVELTIES = 1_000;
+    private static final int MAX_NEW_PAGES = 1_000;
 
     /** How long a URL is remembered, and perhaps refreshed, without any request. */
     private static final double FORGET_SECONDS = 30 * Warmer.DAY_SECONDS;
@@ -67,7 +67,7 @@ final class UrlRanking {
         boolean isBrowser;
 
         /** The number of unknown pages that the client may still add. */
-        double novelties = MAX_NOVELTIES;
+        double newPagesLeft = MAX_NEW_PAGES;
 
         double seenAt;
 
@@ -80,8 +80,8 @@ final class UrlRanking {
         }
 
         void seen(double now) {
-            double regained = (now - seenAt) / Warmer.DAY_SECONDS * MAX_NOVELTIES;
-            novelties = Math.min(MAX_NOVELTIES, novelties + regained);
+            double regained = (now - seenAt) / Warmer.DAY_SECONDS * MAX_NEW_PAGES;
+            newPagesLeft = Math.min(MAX_NEW_PAGES, newPagesLeft + regained);
             seenAt = now;
             viewed = null;
         }
@@ -98,10 +98,6 @@ final class UrlRanking {
 
     boolean contains(KnownUrl url) {
         return url.equals(ranked.get(url.key));
-    }
-
-    boolean isRanked(String key) {
-        return ranked.containsKey(key);
     }
 
     /** Returns what is known about a URL, whether or not it is ranked. */
@@ -123,10 +119,10 @@ final class UrlRanking {
             client.seen(now);
         }
         if (url == null) {
-            if (response.isPage() && client.novelties < 1) {
+            if (response.isPage() && client.newPagesLeft < 1) {
                 return null;
             }
-            client.novelties -= response.isPage() ? 1 : 0;
+            client.newPagesLeft -= response.isPage() ? 1 : 0;
             url =
                     new KnownUrl(
                             visit.key(),
@@ -206,7 +202,7 @@ final class UrlRanking {
 
     /**
      * Forgets the URLs that nobody requests anymore. If the ranking is full, it also drops its
-     * least visited tenth, in which an established page is only if there is nothing else.
+     * least visited tenth. Warm pages that were requested on several occasions are dropped last.
      */
     void trim(double now) {
         List<KnownUrl> order = new ArrayList<>(ranked.values());

@@ -16,10 +16,11 @@ public interface WarmedCache {
      * What the cache knows about a URL.
      *
      * @param secondsLeft how much longer clients get the stored copy without waiting
-     * @param keepsPagesWarm whether the route has {@code prefetch: warm}
+     * @param warmFromSeconds the shortest lifetime with which a page is kept warm, or infinity if
+     *     the route keeps none warm
      * @param isOriginBusy whether a refresh would take a slot that is meant for visitors
      */
-    record Copy(State state, double secondsLeft, boolean keepsPagesWarm, boolean isOriginBusy) {}
+    record Copy(State state, double secondsLeft, double warmFromSeconds, boolean isOriginBusy) {}
 
     /** The reason for a refresh. */
     enum Reason {

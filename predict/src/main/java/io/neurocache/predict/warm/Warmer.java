@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       cause most of the waiting.
  * </ol>
  *
- * <p>In a cluster, a URL is ranked and refreshed only by the node that fetches it for all, and each
- * node has an equal share of the allowance. The nodes therefore do not have to coordinate.
+ * <p>In a cluster, a URL is ranked and refreshed only by the node that fetches it from the origin,
+ * and each node has an equal share of the allowance. The nodes therefore do not have to coordinate.
  */
 public final class Warmer {
     /** The longest time by which the caller may delay events and timers. */
@@ -122,13 +122,16 @@ public final class Warmer {
     }
 
     /**
-     * Reports that the origin responded to a client's request with a server error. Only the errors
-     * of ranked URLs pause the refreshes, because most sites have some URL that always fails.
+     * Reports that the origin responded to a client's request with a server error. Only the first
+     * errors of a ranked URL pause the refreshes, because most sites have some URL that always
+     * fails.
      */
     public void failed(Visit visit, double time) {
         setTime(time);
-        if (urls.isRanked(visit.key())) {
-            queue(visit.origin()).failed(visit.key(), now);
+        KnownUrl url = urls.find(visit.key());
+        if (url != null && urls.contains(url) && url.isRefreshable()) {
+            url.failedForVisitor();
+            queue(url.origin).pause(now);
         }
     }
 
@@ -290,7 +293,7 @@ public final class Warmer {
 
     private boolean mayRefresh(KnownUrl url, Copy copy) {
         // A file that the cache has evicted would only displace a more valuable one.
-        boolean isEvicted = copy.state() == State.ABSENT && !url.wasPurged && !url.isKeptWarm;
+        boolean isEvicted = url.isAbsent && !url.wasPurged && !url.isKeptWarm;
         return copy.state() != State.FORBIDDEN
                 && !isEvicted
                 && url.isRefreshable()
@@ -311,7 +314,7 @@ public final class Warmer {
                         .findFirst()
                         .orElseThrow(() ->
                                 new IllegalArgumentException("no refresh is running for " + key));
-        KnownUrl url = queue.ended(result, now);
+        KnownUrl url = queue.ended(result, purgedAt, now);
         if (url.ended(result, purgedAt, now) && urls.contains(url) && url.rank >= 0) {
             // The pause matters if the origin is itself a cache, whose copy is about to expire too.
             plan(url, url.wasPurged ? now + PURGE_DELAY_SECONDS : now + url.earlySeconds() / 2);
@@ -323,9 +326,9 @@ public final class Warmer {
         long pages = 0;
         long warmPages = 0;
         for (KnownUrl url : urls.all()) {
-            if (url.isKeptWarm) {
+            if (url.isKeptWarm && url.isRefreshable()) {
                 pages++;
-                warmPages += url.expires > now ? 1 : 0;
+                warmPages += url.expires > now && !url.isAbsent ? 1 : 0;
             }
         }
         Map<String, Double> spent = new TreeMap<>();

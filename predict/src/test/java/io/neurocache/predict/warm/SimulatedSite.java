@@ -37,6 +37,8 @@ final class SimulatedSite {
     double now;
     double renderSeconds = .5;
     boolean isRefusingPrefetches;
+    final Set<String> deleted = new HashSet<>();
+    final Set<String> broken = new HashSet<>();
     boolean isReady = true;
     boolean keepsPagesWarm = true;
 
@@ -153,10 +155,10 @@ final class SimulatedSite {
                 render(key);
             }
             double lifetime = isWarm(key) ? LIFETIME : 0;
-            warmer.served(visit, new Response(true, isHit, secondsLeft(key), lifetime, ""), now);
+            warmer.served(visit, new Response(true, secondsLeft(key), lifetime, ""), now);
             if (kind == Client.PERSON) {
                 var file = new Visit("/style.css", "origin", client, Role.FILE, false);
-                warmer.served(file, new Response(false, true, 0, 0, ""), now);
+                warmer.served(file, new Response(false, 0, 0, ""), now);
             }
             return !isHit;
         }
@@ -172,12 +174,17 @@ final class SimulatedSite {
             if (ended != null && ended.time + ended.seconds <= now) {
                 running = null;
                 // An edit discards a response that is on its way.
-                boolean isStored = !isRefusingPrefetches && ended.time > editedAt;
+                Ending ending =
+                        deleted.contains(ended.key)
+                                ? Ending.GONE
+                                : isRefusingPrefetches || broken.contains(ended.key)
+                                        ? Ending.FAILED
+                                        : Ending.ANSWERED;
+                boolean isStored = ending == Ending.ANSWERED && ended.time > editedAt;
                 if (isStored) {
                     render(ended.key);
                 }
                 double lifetime = isStored ? LIFETIME : 0;
-                Ending ending = isRefusingPrefetches ? Ending.FAILED : Ending.ANSWERED;
                 warmer.refreshed(
                         ended.key,
                         new RefreshResult(ending, ended.seconds, lifetime, lifetime),
@@ -230,7 +237,8 @@ final class SimulatedSite {
         @Override
         public Copy inspect(String key, String variant) {
             State state = rendered.containsKey(key) ? State.STORED : State.ABSENT;
-            return new Copy(state, secondsLeft(key), keepsPagesWarm, false);
+            return new Copy(
+                    state, secondsLeft(key), keepsPagesWarm ? 0 : Double.POSITIVE_INFINITY, false);
         }
 
         @Override

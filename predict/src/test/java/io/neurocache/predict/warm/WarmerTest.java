@@ -190,6 +190,38 @@ class WarmerTest {
     }
 
     @Test
+    void twoPagesThatKeepFailingForVisitorsDoNotStopTheRefreshes() {
+        makeKnown(List.of("/0", "/1", "/good"));
+        site.broken.addAll(pages("/", 2));
+        site.edit();
+        for (int i = 0; i < 20; i++) {
+            warmer().failed(new Visit("/" + i % 2, "origin", i, Visit.Role.PAGE, false), site.now);
+            site.pass(20);
+        }
+        assertThat(site.isWarm("/good")).isTrue();
+    }
+
+    @Test
+    void aHundredDeletedPagesDelayTheOthersByMinutes() {
+        makeKnown(pages("/", 101));
+        site.deleted.addAll(pages("/", 100));
+        site.edit();
+        site.pass(400);
+        assertThat(site.isWarm("/100")).isTrue();
+    }
+
+    @Test
+    void oneFailureAfterSeveralDeletedPagesPausesNothing() {
+        makeKnown(pages("/", 10));
+        site.deleted.addAll(pages("/", 8));
+        site.broken.add("/8");
+        site.edit();
+        site.pass(10);
+        assertThat(site.isWarm("/9")).isTrue();
+        assertThat(warmer().stats().pages()).isEqualTo(2);
+    }
+
+    @Test
     void aServerErrorAtAnUnknownUrlPausesNothing() {
         makeKnown(List.of("/"));
         site.edit();

@@ -20,7 +20,9 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Storability.Reason;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PageProblems.Session;
 import java.time.Duration;
@@ -179,15 +181,35 @@ final class Inspection {
 
     /**
      * Returns whether a visitor's response shows what the node should get. Origins often treat bots
-     * and hotlinks like the node. A known crawler's response therefore never counts, and a script's
-     * or a hotlink's only until an ordinary reader has been seen. A page with marks needs no such
-     * caution, because a challenge would lack them.
+     * and hotlinks like the node. A known crawler's response therefore does not count, and a
+     * script's or a hotlink's only until an ordinary reader has been seen. A page with marks needs
+     * no such caution, because a challenge would lack them.
+     *
+     * <p>Many quiet pages are known only from crawlers. Where pages are kept warm, a crawler's
+     * response therefore counts if readers and the node get the same pages of the site, and it
+     * {@linkplain #isGenuine has their layout}.
      */
     private boolean mayConfirm(boolean isWhole) {
         if (isPage() && (!isWhole || expectsMarks())) {
             return isWhole;
         }
-        return !Crawlers.matches(userAgent()) && (isFromReader() || !history.hasReader(key));
+        if (isFromCrawler()) {
+            return mayBeGuestPage
+                    && route.get(RouteKey.PREFETCH) == Prefetch.WARM
+                    && !history.hasReader(key)
+                    && history.layout(route.site()) != null;
+        }
+        return isFromReader() || !history.hasReader(key);
+    }
+
+    private boolean isFromCrawler() {
+        return Crawlers.matches(userAgent());
+    }
+
+    /** Returns whether a visitor's response, which {@link #mayConfirm}, is what it seems to be. */
+    private boolean isGenuine(Render render) {
+        Render.Page layout = history.layout(route.site());
+        return !isFromCrawler() || expectsMarks() || (layout != null && layout.hasLayoutOf(render));
     }
 
     /** Returns whether a browser has sent the request, and for an image, from the site's pages. */
@@ -262,12 +284,14 @@ final class Inspection {
                     expectsMarks() && !reader.hasMarks()
                             ? Label.of(Reason.UNMARKED)
                             : judge(sample);
+        } else if (!isGenuine(sample.render())) {
+            label = Label.of(Reason.UNCONFIRMED);
         } else if (isComplete || body.length == BodyReader.bytesToRead(received.fields())) {
             // Any other response was too slow, for which its visitor may be to blame.
-            history.visitorGot(key, sample, isFromReader());
+            history.visitorGot(key, sample, isFromReader() && (!isFromCrawler() || expectsMarks()));
         }
         if (mayBeGuestPage) {
-            label = guestLabel(isOwn ? Objects.requireNonNull(label) : defectOfVisit(), reader);
+            label = guestLabel(Objects.requireNonNullElseGet(label, this::defectOfVisit), reader);
         }
         if (isGuess()) {
             report(history.defect(key));
@@ -284,8 +308,15 @@ final class Inspection {
         if (terms == null) {
             return Label.NONE;
         }
+        boolean showsLayout = mayBeGuestPage && history.hasReader(key);
         if (!sample.defect().equals(Label.NONE) || !isConfirmed(sample.render())) {
+            if (showsLayout) {
+                history.forgetLayout(route.site());
+            }
             return history.reject(key, variant(), sample);
+        }
+        if (showsLayout) {
+            history.setLayout(route.site(), sample.render());
         }
         history.accept(key, sample.render());
         problems.accepted(route.site(), request.key());

@@ -174,10 +174,19 @@ sealed interface Render {
 
         private boolean resembles(Page reference) {
             return 2L * chars >= reference.chars
-                    && (hasMarks || (title == reference.title && sharesWordsWith(reference)));
+                    && (hasMarks
+                            || (title == reference.title && sharedWords(reference) >= 1 / 2.0));
         }
 
-        private boolean sharesWordsWith(Page other) {
+        /**
+         * Returns whether another page seems to belong to the same site, because it has many of the
+         * same words in its menus and markup. A firewall's page has almost none of them.
+         */
+        boolean hasLayoutOf(Render other) {
+            return other instanceof Page page && sharedWords(page) >= 1 / 3.0;
+        }
+
+        private double sharedWords(Page other) {
             int used = 0;
             int equal = 0;
             for (int bin = 0; bin < BINS; bin++) {
@@ -186,7 +195,7 @@ sealed interface Render {
                     equal += bin(bin) == other.bin(bin) ? 1 : 0;
                 }
             }
-            return 2 * equal >= used;
+            return used == 0 ? 1 : (double) equal / used;
         }
 
         private long bin(int index) {

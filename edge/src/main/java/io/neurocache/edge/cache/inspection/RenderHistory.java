@@ -24,6 +24,9 @@ final class RenderHistory {
     /** How many differences in a row show that they are not caused by an edit. */
     private static final int CONCLUSIVE = 2;
 
+    /** The start of the key under which a site's layout is remembered. */
+    private static final String LAYOUT = "layout ";
+
     private static final Duration KEPT = Duration.ofDays(30);
     private static final int MAX_DOUBT_BYTES = 2 << 20;
     private static final int DOUBT_BYTES = 200;
@@ -89,6 +92,21 @@ final class RenderHistory {
     /** Returns whether one of the site's ordinary readers has got a URL's {@link #reference}. */
     boolean hasReader(String key) {
         return stored(key) instanceof Reference reference && reference.isFromReader;
+    }
+
+    /** Returns a page of the site that both a reader and the node have got, or null. */
+    Render.@Nullable Page layout(String site) {
+        return stored(LAYOUT + site) instanceof Render.Page page ? page : null;
+    }
+
+    /** Records the page that {@link #layout} returns. */
+    void setLayout(String site, Render page) {
+        references.put(hash.applyAsLong(LAYOUT + site), page, clock.nanoTime() + KEPT.toNanos());
+    }
+
+    /** Records that the node has got something other than a reader. */
+    void forgetLayout(String site) {
+        references.remove(hash.applyAsLong(LAYOUT + site));
     }
 
     private @Nullable Object stored(String key) {

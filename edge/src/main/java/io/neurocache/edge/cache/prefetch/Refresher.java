@@ -26,9 +26,7 @@ import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
-import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -170,11 +168,14 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
         CacheRequest request = request(key, variant);
         Route route = request == null ? null : request.route();
         if (request == null || route == null) {
-            return new Copy(State.FORBIDDEN, 0, false, false);
+            return new Copy(State.FORBIDDEN, 0, Double.POSITIVE_INFINITY, false);
         }
-        boolean isWarm = route.mayPrefetch() && route.get(RouteKey.PREFETCH) == Prefetch.WARM;
-        if (!mayAskOrigin(request) || !route.mayRefresh(key)) {
-            return new Copy(State.FORBIDDEN, 0, isWarm, false);
+        if (!mayAskOrigin(request) || !route.mayRefreshQueryOf(key)) {
+            return new Copy(
+                    State.FORBIDDEN,
+                    0,
+                    route.warmFromSeconds(/* hasStatedLifetime= */ false),
+                    false);
         }
         boolean isBusy = !upstreams.origins().hasSpareSlot(request.group());
         try (ObjectRef object = stored.acquire(request)) {
@@ -183,7 +184,8 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
                     object != null && state == State.FRESH
                             ? Expiry.freshMillis(freshness(key, object), clock.millis())
                             : 0;
-            return new Copy(state, freshMillis, isWarm, isBusy);
+            boolean isStated = object != null && object.head().freshness().source().isExplicit();
+            return new Copy(state, freshMillis, route.warmFromSeconds(isStated), isBusy);
         }
     }
 

@@ -4,7 +4,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.BuildMarker;
+import io.neurocache.edge.model.config.PollRule;
 import io.neurocache.edge.model.config.Route;
 import java.util.Objects;
 
@@ -13,11 +13,11 @@ import java.util.Objects;
  *
  * @param page any URL on that host
  */
-record PollTarget(Route route, BuildMarker marker, String page) {
+record PollTarget(Route route, PollRule rule, String page) {
 
     /** Returns a name that stays the same across restarts and unrelated changes of the routes. */
     String name() {
-        return tag() + " " + host() + " " + route.origins() + " " + marker.paths();
+        return tag() + " " + host() + " " + route.origins() + " " + rule.paths();
     }
 
     String host() {
@@ -25,14 +25,14 @@ record PollTarget(Route route, BuildMarker marker, String page) {
     }
 
     private String tag() {
-        return marker.isForBuild()
+        return rule.isForBuild()
                 ? Objects.requireNonNull(route.buildTag())
                 : CacheGroups.tag(host(), CacheGroups.PAGES);
     }
 
     /** Returns the purge that a new version requires. */
     Invalidator.Change change() {
-        Purge.Mode mode = marker.isForBuild() ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
+        Purge.Mode mode = rule.isForBuild() ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
         return new Invalidator.Change(Purge.Target.TAGS, tag(), mode, Invalidator.Cause.EDITOR);
     }
 
@@ -40,7 +40,7 @@ record PollTarget(Route route, BuildMarker marker, String page) {
     boolean isCoveredBy(Purge purge) {
         return switch (purge.target()) {
             case TAGS -> purge.names().contains(tag());
-            case PREFIX -> !marker.isForBuild() && purge.names().contains("//" + host() + "/");
+            case PREFIX -> !rule.isForBuild() && purge.names().contains("//" + host() + "/");
             case ALL -> true;
             case KEYS -> false;
         };

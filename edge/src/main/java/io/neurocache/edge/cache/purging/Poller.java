@@ -15,7 +15,7 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.BuildMarker;
+import io.neurocache.edge.model.config.PollRule;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -134,8 +134,7 @@ public final class Poller implements CallWrapper, AutoCloseable {
     /** Starts and stops watches to match the routes, including those from before a restart. */
     public void routesReplaced() {
         if (!watches.isEmpty()
-                || routes.get().all().stream()
-                        .anyMatch(each -> !each.route().markers().isEmpty())) {
+                || routes.get().all().stream().anyMatch(each -> !each.route().polls().isEmpty())) {
             worker.execute(this::followRoutes);
         }
     }
@@ -144,9 +143,9 @@ public final class Poller implements CallWrapper, AutoCloseable {
         Routes current = routes.get();
         Map<String, PollTarget> found = new TreeMap<>();
         for (Routes.Listed listed : current.all()) {
-            for (BuildMarker marker : listed.route().markers()) {
-                if (marker.isForBuild() && listed.rule().has(RouteKey.PURGE_ON_BUILD)) {
-                    var target = new PollTarget(listed.route(), marker, homeOf(current, listed));
+            for (PollRule rule : listed.route().polls()) {
+                if (rule.isForBuild() && listed.rule().has(RouteKey.PURGE_ON_BUILD)) {
+                    var target = new PollTarget(listed.route(), rule, homeOf(current, listed));
                     found.putIfAbsent(target.name(), target);
                 }
             }
@@ -190,9 +189,9 @@ public final class Poller implements CallWrapper, AutoCloseable {
     }
 
     private static List<PollTarget> contentTargets(Route route, String url) {
-        return route.markers().stream()
-                .filter(marker -> !marker.isForBuild())
-                .map(marker -> new PollTarget(route, marker, url))
+        return route.polls().stream()
+                .filter(rule -> !rule.isForBuild())
+                .map(rule -> new PollTarget(route, rule, url))
                 .toList();
     }
 
@@ -203,7 +202,7 @@ public final class Poller implements CallWrapper, AutoCloseable {
             BiFunction<RequestHead, OriginListener, OriginCall> send) {
         Route route = request.caller().route();
         if (route == null
-                || route.markers().isEmpty()
+                || route.polls().isEmpty()
                 || !request.isForCache()
                 || !CacheKey.isPage(request.key())) {
             return send.apply(request.head(), listener);
@@ -255,7 +254,7 @@ public final class Poller implements CallWrapper, AutoCloseable {
      */
     private boolean isWildcard(PollTarget target) {
         Site site = routes.get().sites().find(target.host());
-        return !target.marker().isForBuild()
+        return !target.rule().isForBuild()
                 && (site == null || !site.namedHosts().contains(target.host()));
     }
 
@@ -297,7 +296,7 @@ public final class Poller implements CallWrapper, AutoCloseable {
         Matcher folder = FOLDER.matcher(CacheKey.target(target.page()));
         List<String> folders = folder.lookingAt() ? List.of("", folder.group()) : List.of("");
         String base = CacheKey.scheme(target.page()) + "://" + CacheKey.authority(target.page());
-        return target.marker().paths().stream()
+        return target.rule().paths().stream()
                 .flatMap(path -> folders.stream().map(each -> base + each + path))
                 .filter(url -> find(target.name(), url) != null)
                 .toList();
@@ -315,7 +314,7 @@ public final class Poller implements CallWrapper, AutoCloseable {
             saved.values().removeIf(each -> each.source.equals(source));
             write();
         } else if (current != null) {
-            return new PollTarget(current.route(), current.marker(), target.page());
+            return new PollTarget(current.route(), current.rule(), target.page());
         }
         watches.remove(target.name());
         return null;

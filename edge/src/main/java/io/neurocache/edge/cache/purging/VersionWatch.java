@@ -9,7 +9,7 @@ import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.BuildMarker;
+import io.neurocache.edge.model.config.PollRule;
 import io.neurocache.edge.model.insight.OriginSample;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A poll requests the <i>source</i>, such as a feed. A new version counts only when it is seen a
  * second time, so a value that differs in every response purges nothing. If the source shows no
- * version, the watch <i>searches</i> the marker's paths for another one, because a site may lack
+ * version, the watch <i>searches</i> the rule's paths for another one, because a site may lack
  * pretty URLs, be in a folder, or have no feeds.
  *
  * <p>During a rolling deployment, the remaining old servers can put their pages back into the
@@ -117,7 +117,10 @@ final class VersionWatch {
     private long polls;
 
     /** The number of consecutive polls that have found no version. */
-    private long misses;
+    private long failedPolls;
+
+    /** Whether the last poll without a version got a server error, or no response. */
+    private boolean wasOriginFailing;
 
     private long pausedUntilNanos;
     private boolean isPolling;
@@ -178,22 +181,22 @@ final class VersionWatch {
             poll();
         }
         long intervalNanos =
-                current.marker().interval().toNanos()
+                current.rule().interval().toNanos()
                         * (1 + poller.upstreams.peerCount() / NODES_PER_INTERVAL);
         later(Duration.ofNanos((long) (share * intervalNanos)), () -> tick(1));
     }
 
     private void poll() {
         polls++;
-        if (misses % POLLS_PER_SEARCH == 1 || polls % POLLS_PER_REVIEW == 0) {
+        if (failedPolls % POLLS_PER_SEARCH == 1 || polls % POLLS_PER_REVIEW == 0) {
             List<String> urls = new ArrayList<>(poller.sourcesOf(target));
             urls.add(source);
             new Poll(urls.stream().distinct().toList(), null, false).send();
-        } else if (!accepted.isEmpty() || misses == 0) {
+        } else if (!accepted.isEmpty() || failedPolls == 0 || wasOriginFailing) {
             new Poll(List.of(source), null, false).send();
         } else {
             // A firewall may ban a client that keeps requesting missing pages.
-            misses++;
+            failedPolls++;
         }
     }
 
@@ -226,13 +229,13 @@ final class VersionWatch {
         }
         return purge.mode == Purge.Mode.HARD
                 || purge.mode == Purge.Mode.INVALIDATE
-                || (!target.marker().isForBuild() && BuildMarker.haveSameBody(found, version));
+                || (!target.rule().isForBuild() && PollRule.haveSameBody(found, version));
     }
 
     /** Takes a version into account, and returns false if it has yet to be confirmed. */
     private boolean read(String found, boolean isCovered) {
         streak = found.equals(version) ? streak + 1 : 0;
-        isMixed |= streak == 0 && !accepted.isEmpty() && target.marker().isForBuild();
+        isMixed |= streak == 0 && !accepted.isEmpty() && target.rule().isForBuild();
         if (accepted.contains(found)) {
             version = found;
             purgeIfRolloutHasEnded(isCovered);
@@ -252,7 +255,7 @@ final class VersionWatch {
     }
 
     private void accept(String found) {
-        if (!target.marker().isForBuild() || accepted.size() == MAX_BUILDS) {
+        if (!target.rule().isForBuild() || accepted.size() == MAX_BUILDS) {
             accepted.clear();
         }
         accepted.add(found);
@@ -273,15 +276,16 @@ final class VersionWatch {
         }
     }
 
-    private void miss(int status) {
+    private void pollFailed(int status) {
         isLate = true;
-        if (++misses == POLLS_PER_SEARCH + 2) {
+        wasOriginFailing = status == 0 || status >= 500;
+        if (++failedPolls == POLLS_PER_SEARCH + 2) {
             LOG.warn(
                     "cannot read a version from {}, so changes that do not pass through this node"
                             + " may appear late; check the origin and \"purge-on-build\"",
                     UrlText.of(source));
         }
-        if (misses > 2 && status == 404) {
+        if (failedPolls > 2 && status == 404) {
             accepted.clear();
             version = UNKNOWN;
         }
@@ -374,7 +378,7 @@ final class VersionWatch {
                 // This response may be older than that purge.
                 pollAfterPurge();
             } else if (response == null) {
-                miss(0);
+                pollFailed(0);
                 finish();
             } else {
                 examine(url, response);
@@ -382,11 +386,11 @@ final class VersionWatch {
         }
 
         private void examine(AbsoluteUrl url, OriginSample response) {
-            String found = target.marker().versionOf(response.head(), response.body());
+            String found = target.rule().versionOf(response.head(), response.body());
             AbsoluteUrl next = url.redirectedBy(response.head());
             if (found != null && read(found, covers(after, found))) {
                 source = urls.getFirst();
-                misses = 0;
+                failedPolls = 0;
                 finish();
             } else if (found != null && !isConfirmation) {
                 later(CONFIRMATION_DELAY, new Poll(urls, null, true)::send);
@@ -397,7 +401,7 @@ final class VersionWatch {
             } else if (urls.size() > 1) {
                 new Poll(urls.subList(1, urls.size()), null, false).send();
             } else {
-                miss(response.head().status());
+                pollFailed(response.head().status());
                 finish();
             }
         }

@@ -238,7 +238,7 @@ public record Freshness(
         boolean hasOwnWindow =
                 whileRevalidate > 0
                         && directives.staleWhileRevalidate() == CacheControl.ABSENT
-                        && (isPresetPage(source, policy)
+                        && (policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES
                                 || isEstimatedFile(response, source, policy));
         return new Freshness(
                 responseTimes.responseTimeMillis(),
@@ -275,7 +275,7 @@ public record Freshness(
         long seconds = 0;
         if (isEstimatedFile(response, lifetime.source(), policy)) {
             seconds = ESTIMATE_WINDOW * lifetime.millis() / 1000;
-        } else if (getsWindowOfRoute(fields, directives, lifetime.source(), policy)) {
+        } else if (getsWindowOfRoute(response, directives, lifetime, policy)) {
             seconds = policy.window().seconds();
         }
         return ContentKind.ofMediaType(fields.first("Content-Type")) == ContentKind.FILE
@@ -293,18 +293,26 @@ public record Freshness(
                 && !MediaTypes.isHtml(response.fields());
     }
 
+    /**
+     * Returns whether the route's window applies. Under a preset that gives pages their lifetime,
+     * it applies to those pages, and the operator's window also to pages with a stated lifetime.
+     */
     private static boolean getsWindowOfRoute(
-            Fields response, CacheControl.Response directives, Source source, StorePolicy policy) {
+            ResponseHead response,
+            CacheControl.Response directives,
+            Lifetime lifetime,
+            StorePolicy policy) {
         boolean isFromOperator = !policy.window().isFromPreset();
-        return policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES
-                ? source == Source.DEFAULT || (isFromOperator && MediaTypes.isHtml(response))
-                : isFromOperator
-                        || (source == Source.EXPLICIT && isDefaultOfNextJs(response, directives));
-    }
-
-    private static boolean isPresetPage(Source source, StorePolicy policy) {
-        return source == Source.DEFAULT
-                && policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES;
+        if (policy.caching() != StorePolicy.Caching.DEFAULT_FOR_PAGES) {
+            return isFromOperator
+                    || (lifetime.source() == Source.EXPLICIT
+                            && isDefaultOfNextJs(response.fields(), directives));
+        }
+        return lifetime.source() == Source.DEFAULT
+                || (isFromOperator
+                        && lifetime.millis() > 0
+                        && response.status() == StatusCodes.OK
+                        && MediaTypes.isHtml(response.fields()));
     }
 
     /** Returns whether the response is a page that has the lifetime and the window of a preset. */

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -288,14 +289,14 @@ public final class Route {
         Duration window = find(RouteKey.STALE_WHILE_REVALIDATE);
         boolean isFromPreset = isFromPreset(RouteKey.STALE_WHILE_REVALIDATE);
         boolean isLimited = find(RouteKey.MAX_TTL) != null;
-        // A window of less than a minute shows that old responses are unwelcome.
-        boolean leavesFiles = window == null || (isForPages && window.toMinutes() > 0);
+        // A preset with a window of less than a minute does not want old files either.
+        boolean coversEstimates = window == null || (isForPages && window.toMinutes() > 0);
         return new StaleWindow(
                 window == null || (isLimited && isFromPreset && isForPages)
                         ? 0
                         : window.toSeconds(),
                 isFromPreset,
-                leavesFiles && !isLimited && !hasSecret,
+                coversEstimates && !isLimited && !hasSecret,
                 marks() == null ? StorePolicy.UNLIMITED : MAX_PAGE_AGE.toSeconds());
     }
 
@@ -486,7 +487,7 @@ public final class Route {
      * responses that were stored without it are not served.
      */
     public @Nullable String buildTag() {
-        if (markers().stream().noneMatch(BuildMarker::isForBuild)) {
+        if (polls().stream().noneMatch(PollRule::isForBuild)) {
             return null;
         }
         String tag = "neurocache-build:" + site;
@@ -494,7 +495,7 @@ public final class Route {
     }
 
     /** Returns what to poll for changes that do not pass through the node. */
-    public List<BuildMarker> markers() {
+    public List<PollRule> polls() {
         return origins.isEmpty() ? List.of() : get(RouteKey.PURGE_ON_BUILD);
     }
 
@@ -625,20 +626,10 @@ public final class Route {
     }
 
     /**
-     * Returns whether the node may refresh a stored response without a visitor asking for it. A
-     * page with a guessed lifetime may be a link that performs an action, so the preset or the
-     * operator must have turned prefetching on explicitly.
-     */
-    public boolean mayRefresh(SharingTerms terms) {
-        return get(RouteKey.PREFETCH, terms.isGuessedPage() ? Prefetch.OFF : Prefetch.ON)
-                != Prefetch.OFF;
-    }
-
-    /**
      * Returns whether the node may refresh a URL as far as its query is concerned. Links with a
      * query often perform an action, and an application answers any query that a client invents.
      */
-    public boolean mayRefresh(String key) {
+    public boolean mayRefreshQueryOf(String key) {
         int mark = key.indexOf('?');
         List<Glob> names = get(RouteKey.PREFETCH_QUERY);
         return mark < 0
@@ -647,7 +638,26 @@ public final class Route {
                         .allMatch(name -> names.stream().anyMatch(each -> each.matches(name)));
     }
 
-    /** Like {@link #mayRefresh(SharingTerms)}, but for comparing a hit with the origin. */
+    /**
+     * Returns the shortest lifetime, including the stale window, with which a quiet page is kept
+     * warm. It is infinite without {@code prefetch: warm}. A preset has chosen that value for its
+     * own long lifetime, so it leaves out pages that the application lets expire within the hour.
+     * Some plugins allow three seconds, and one such page would use up the whole allowance.
+     */
+    public double warmFromSeconds(boolean hasStatedLifetime) {
+        if (!mayPrefetch() || get(RouteKey.PREFETCH) != Prefetch.WARM) {
+            return Double.POSITIVE_INFINITY;
+        }
+        return hasStatedLifetime && isFromPreset(RouteKey.PREFETCH)
+                ? (double) TimeUnit.HOURS.toSeconds(1)
+                : 0;
+    }
+
+    /**
+     * Returns whether the node may compare a hit with the origin. A page with a guessed lifetime
+     * may be a link that performs an action, so the preset or the operator must have turned the
+     * checks on explicitly.
+     */
     public boolean mayCheck(SharingTerms terms) {
         return get(RouteKey.CHECK_HITS, !terms.isGuessedPage());
     }

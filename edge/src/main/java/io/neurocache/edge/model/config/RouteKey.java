@@ -218,8 +218,8 @@ public final class RouteKey<T> {
      * The URLs to poll in order to detect a new build of the application, or new content. A new
      * build purges the pages of every route that has this setting.
      */
-    public static final RouteKey<List<BuildMarker>> PURGE_ON_BUILD =
-            of("purge-on-build", BuildMarker::readAll).byDefault(List.of()).scope(Scope.OWN_ORIGIN);
+    public static final RouteKey<List<PollRule>> PURGE_ON_BUILD =
+            of("purge-on-build", PollRule::readAll).byDefault(List.of()).scope(Scope.OWN_ORIGIN);
 
     public static final RouteKey<List<String>> LIFT =
             list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);

@@ -22,8 +22,8 @@ public interface CacheRefresher {
         /** The object is not stored for the current routes, or has been purged. */
         ABSENT,
         /**
-         * The object cannot be refreshed, because its route or response does not allow it, its
-         * origin is failing, or the node has lost contact with the cluster.
+         * The object cannot be refreshed, because its route or response does not allow it, or its
+         * origin is failing.
          */
         FORBIDDEN
     }
@@ -32,10 +32,11 @@ public interface CacheRefresher {
      * What the cache knows about an object.
      *
      * @param freshMillis how much longer the object can be served without waiting for the origin
-     * @param keepsPagesWarm whether the route has {@code prefetch: warm}
+     * @param warmFromSeconds the shortest time for which a page must be servable in order to be
+     *     kept warm, or infinity if the route does not have {@code prefetch: warm}
      * @param isOriginBusy whether a refresh would take a slot that is meant for visitors
      */
-    record Copy(State state, long freshMillis, boolean keepsPagesWarm, boolean isOriginBusy) {}
+    record Copy(State state, long freshMillis, double warmFromSeconds, boolean isOriginBusy) {}
 
     /**
      * The result of a refresh.

@@ -83,7 +83,7 @@ public final class MetricsHistory {
     private static final int MAX_SAMPLE_GAP_SECONDS = 25;
 
     private static final int MAX_OTHER_NODES = 8;
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
     private static final int MAX_STEP_SECONDS = 86_400;
 
     private static final long DEFAULT_MILLIS = 900_000;

@@ -274,7 +274,7 @@ class RecognitionTest {
         "DJANGO, application/json, Server: a, '', false",
         "DJANGO, text/plain; version=0.0.4, Server: a, '', false",
         "DJANGO, application/json, Cache-Control: max-age=5, '', true",
-        "DJANGO, application/json, Server: a, default-ttl: 5s, true",
+        "DJANGO, application/json, Server: a, default-ttl: 5s, false",
         "ASTRO, application/ld+json, 'Cache-Control: public, max-age=0', '', false"
     })
     void dataGetsNoLifetimeFromARecognizedPreset(

@@ -243,7 +243,7 @@ final class OriginsFileTest {
                         + " 0s and 1d",
                 "{ pattern: '*', origin: 'http://a', stale-when-partitioned: 30 }|with a unit",
                 "{ pattern: '*', origin: 'http://a', prefetch: never }|prefetch \"never\": must be"
-                        + " off, on or read-ahead",
+                        + " off, on, warm or read-ahead",
                 "{ pattern: '*', origin: 'http://a', prefetch: [off, on] }|cannot combine off",
                 "{ pattern: '*', origin: 'http://a', prefetch: [] }|must not be an empty list",
                 "{ pattern: '*', origin: 'http://a', host: 'a:80' }|without a port",

@@ -231,7 +231,7 @@ final class SiteReplay implements WarmedCache {
                 serveWarmed(i, visit(i, hasReferrer), time);
             } else {
                 now = time;
-                var _ = serve(i);
+                serve(i);
             }
         }
     }
@@ -258,12 +258,11 @@ final class SiteReplay implements WarmedCache {
             prefetch();
         }
         now = time;
-        boolean isHit = serve(i);
+        serve(i);
         // Like a node, the replay refreshes no URL with a query.
         double seconds = visit.key().contains("?") ? 0 : servedSeconds(trace.key(i));
         boolean isPage = visit.role() == Visit.Role.PAGE && seconds > 0;
-        warmer.served(
-                visit, new Response(isPage, isHit, secondsLeft(trace.key(i)), seconds, ""), now);
+        warmer.served(visit, new Response(isPage, secondsLeft(trace.key(i)), seconds, ""), now);
     }
 
     private void prefetch() {
@@ -293,11 +292,8 @@ final class SiteReplay implements WarmedCache {
         return cache.holds(key) ? Math.max(0, left) : 0;
     }
 
-    /**
-     * Serves and counts a request, including the revalidation that follows a stale response.
-     * Returns whether the client got its response without waiting.
-     */
-    private boolean serve(int request) {
+    /** Serves and counts a request, including the revalidation that follows a stale response. */
+    private void serve(int request) {
         int key = trace.key(request);
         if (trace.isChange(request)) {
             copies.changedAtOrigin(key);
@@ -305,7 +301,7 @@ final class SiteReplay implements WarmedCache {
         Miss miss = lookUp(key);
         if (miss == null) {
             outdatedFresh += copies.isOutdated(key) ? 1 : 0;
-            return true;
+            return;
         }
 
         boolean isStale = miss == Miss.EXPIRED && copies.allowsStale(key, now);
@@ -320,7 +316,6 @@ final class SiteReplay implements WarmedCache {
             bytes = miss == Miss.EXPIRED ? copies.revalidate(key, now) : copies.fetch(key, now);
         }
         originBytes += bytes;
-        return isStale;
     }
 
     /**
@@ -360,7 +355,7 @@ final class SiteReplay implements WarmedCache {
         return new Copy(
                 cache.holds(key) ? State.STORED : State.ABSENT,
                 secondsLeft(key),
-                /* keepsPagesWarm= */ false,
+                /* warmFromSeconds= */ Double.POSITIVE_INFINITY,
                 /* isOriginBusy= */ false);
     }
 

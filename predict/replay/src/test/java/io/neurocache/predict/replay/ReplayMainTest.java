@@ -210,6 +210,8 @@ class ReplayMainTest {
                 "--price|gb|--price must be a list such as cache=3",
                 "--log-format|%h %b|the log format has no URL: add",
                 "--ttl|10|--ttl must be a duration such as 30s",
+                "--prefetch-budget|0|use --prefetch-time",
+                "--max-outdated|2%|give --stale-while-revalidate a duration",
                 "--prefetch-time|25|--prefetch-time must be 0 or a duration such as 30s",
                 "--stale-while-revalidate|auto|must be off or a duration",
                 "--stale-while-revalidate|9h|requires a lifetime",

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * is running, or which version its content has.
  *
  * @param paths the path and query to request, followed by any alternatives
- * @param headers the names of the response headers that identify the build
- * @param body the regular expressions whose matches in the response body identify the build
- * @param interval the time between two checks
+ * @param headers the names of the response headers that identify the version
+ * @param body the regular expressions whose matches in the response body identify the version
+ * @param interval the time between two polls
  * @param effect what happens to the cached responses after a change
  */
-public record BuildMarker(
+public record PollRule(
         List<String> paths,
         List<String> headers,
         List<Pattern> body,
@@ -43,7 +43,7 @@ public record BuildMarker(
         EXPIRE
     }
 
-    static List<BuildMarker> readAll(Mapping from, String key) {
+    static List<PollRule> readAll(Mapping from, String key) {
         List<String> known = List.of("path", HEADER, BODY, "every", "then");
         Mapping only = from.isMapping(key) ? from.mapping(key, known) : null;
         List<Mapping> entries =
@@ -53,7 +53,7 @@ public record BuildMarker(
         return entries.stream().map(entry -> read(from, key, entry)).toList();
     }
 
-    private static BuildMarker read(Mapping from, String key, Mapping nested) {
+    private static PollRule read(Mapping from, String key, Mapping nested) {
         if (!nested.names().contains(HEADER) && !nested.names().contains(BODY)) {
             from.addAtValue(key, "\"" + key + "\" requires \"response-header\" or \"body\"");
         }
@@ -65,10 +65,10 @@ public record BuildMarker(
             from.addAtValue(key, "\"then: expire\" requires a \"path\", such as that of a feed");
         }
         Duration usual = effect == Effect.PURGE ? Duration.ofSeconds(5) : Duration.ofMinutes(5);
-        return new BuildMarker(
+        return new PollRule(
                 paths.isEmpty() ? List.of("/") : paths,
-                nested.list(HEADER, MAX_ENTRIES, BuildMarker::headerName),
-                nested.list(BODY, MAX_ENTRIES, BuildMarker::expression),
+                nested.list(HEADER, MAX_ENTRIES, PollRule::headerName),
+                nested.list(BODY, MAX_ENTRIES, PollRule::expression),
                 nested.string("every", Units.durations("2s", "1d"), usual),
                 effect);
     }
