@@ -21,6 +21,7 @@ final class DailyAllowance {
 
     private long currentHour;
     private double deposit;
+    private double lastCost;
 
     /** Returns the seconds that have been spent during the last day. */
     double spent(double now) {
@@ -36,6 +37,12 @@ final class DailyAllowance {
         forgetOldHours(now);
         hours[Math.floorMod(currentHour, hours.length)] += seconds;
         deposit = Math.max(0, deposit - seconds);
+        lastCost = seconds;
+    }
+
+    /** Returns the cost of the latest refresh, which is forgotten with the time that was spent. */
+    double lastCost(double now) {
+        return Math.min(lastCost, spent(now));
     }
 
     private void forgetOldHours(double now) {
@@ -65,6 +72,7 @@ final class DailyAllowance {
             out.writeDouble(seconds);
         }
         out.writeDouble(deposit);
+        out.writeDouble(lastCost);
     }
 
     void read(DataInput in, double now) throws IOException {
@@ -73,5 +81,6 @@ final class DailyAllowance {
             hours[i] = in.readDouble();
         }
         spend(in.readDouble(), now);
+        lastCost = in.readDouble();
     }
 }

@@ -117,7 +117,12 @@ final class RefreshQueue {
         if (hasWarmPages && !url.isKeptWarm) {
             reserve = Math.max(reserve, allowedSeconds / 2);
         }
-        return allowance.spent(now) + costSeconds + reserve <= allowedSeconds;
+        return allowance.spent(now) + nextCost(now) + reserve <= allowedSeconds;
+    }
+
+    /** Returns what the next refresh may cost. The average alone is too low after a restart. */
+    private double nextCost(double now) {
+        return Math.max(costSeconds, allowance.lastCost(now));
     }
 
     /** Returns when the next refresh may start, or infinity if that depends on something else. */
@@ -150,18 +155,18 @@ final class RefreshQueue {
      *
      * @return whether a new deposit has been made, which must be saved before the refresh starts
      */
-    boolean started(KnownUrl url, double newDeposit) {
+    boolean started(KnownUrl url, double newDeposit, double now) {
         running = url;
-        boolean isNeeded = allowance.deposit() < costSeconds;
+        boolean isNeeded = allowance.deposit() < nextCost(now);
         if (isNeeded) {
-            allowance.setDeposit(costSeconds + newDeposit);
+            allowance.setDeposit(nextCost(now) + newDeposit);
         }
         return isNeeded;
     }
 
     /** Takes the deposit back, unless a running refresh still needs it. */
-    void stop() {
-        allowance.setDeposit(running == null ? 0 : costSeconds);
+    void stop(double now) {
+        allowance.setDeposit(running == null ? 0 : nextCost(now));
     }
 
     boolean isRefreshing(String key) {

@@ -280,7 +280,7 @@ public final class Warmer {
         Reason reason = url.wasPurged ? Reason.PURGE : Reason.EXPIRY;
         url.wasPurged = false;
         if (url.isKeptWarm || url.chance >= MIN_CHANCE) {
-            if (queue.started(url, allowedSeconds() / DEPOSITS)) {
+            if (queue.started(url, allowedSeconds() / DEPOSITS, now)) {
                 cache.save();
             }
             url.started(now);
@@ -367,7 +367,7 @@ public final class Warmer {
 
     /** Saves the warmer for the last time, without the deposits that it will no longer need. */
     public void close() {
-        origins.values().forEach(RefreshQueue::stop);
+        origins.values().forEach(queue -> queue.stop(now));
         cache.save();
     }
 

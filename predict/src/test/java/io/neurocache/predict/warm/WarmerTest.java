@@ -372,6 +372,19 @@ class WarmerTest {
         assertThat(site.nodes.getFirst().saves).isLessThan(prefetched().size() / 4);
     }
 
+    @Test
+    void aRestartDoesNotMakeASlowRenderSeemAffordable() throws IOException {
+        site.renderSeconds = 7;
+        makeKnown(pages("/", 1));
+        for (int i = 0; i < 600; i++) {
+            site.edit();
+            site.pass(20);
+            site.nodes.getFirst().restart();
+        }
+
+        assertThat(site.busiestDay()).isBetween(.9 * HOUR, HOUR);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 200_000})
     void inventedUrlsNeitherDisplaceTheSitesPagesNorRaiseTheAllowance(int clients) {
