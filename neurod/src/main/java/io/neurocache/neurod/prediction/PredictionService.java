@@ -13,6 +13,7 @@ import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.Warmer;
 import io.neurocache.predict.warm.WarmerStats;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ public final class PredictionService implements AutoCloseable {
     private final ClusterAccess cluster;
     private final PredictionListener listener;
     private final Queue<Consumer<WarmerAdapter>> tasks = new ArrayBlockingQueue<>(MAX_TASKS);
+    private final long salt = new SecureRandom().nextLong();
     private final Thread thread;
 
     private volatile PrefetchTime allowance;
@@ -124,7 +126,7 @@ public final class PredictionService implements AutoCloseable {
         heartbeat.beat();
         WarmerAdapter current =
                 warmer == null
-                        ? new WarmerAdapter(edge, requests, forecaster, file, listener)
+                        ? new WarmerAdapter(edge, requests, forecaster, file, listener, salt)
                         : warmer;
         warmer = current;
         boolean isActive = current.runOnce(allowance.daily());

@@ -21,7 +21,6 @@ import io.neurocache.predict.warm.Visit.Role;
 import io.neurocache.predict.warm.WarmedCache;
 import io.neurocache.predict.warm.Warmer;
 import io.neurocache.predict.warm.WarmerStats;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -66,7 +65,9 @@ final class WarmerAdapter implements WarmedCache {
     /** The warmer's time, which continues across restarts, minus the monotonic time. */
     private final double offsetSeconds;
 
-    private final long salt = new SecureRandom().nextLong();
+    /** A secret that keeps clients from choosing addresses whose hashes collide. */
+    private final long salt;
+
     private final IdentityHashMap<List<OriginAddress>, String> originNames =
             new IdentityHashMap<>();
 
@@ -98,12 +99,14 @@ final class WarmerAdapter implements WarmedCache {
             RingObserver requests,
             Forecaster models,
             WarmerFile file,
-            PredictionListener listener) {
+            PredictionListener listener,
+            long salt) {
         this.edge = edge;
         this.refresher = edge.refresher();
         this.requests = requests;
         this.listener = listener;
         this.file = file;
+        this.salt = salt;
         this.calibration = new Calibration(models);
         WarmerFile.Loaded loaded = file.load(() -> new Warmer(this, calibration));
         this.warmer = loaded.warmer();

@@ -97,7 +97,12 @@ class RefreshTest implements PredictionListener {
         file = new WarmerFile(folder.resolve("warm-pages"), rig::now);
         warmer =
                 new WarmerAdapter(
-                        rig.edge(), requests, (batch, _) -> chances(batch.size()), file, this);
+                        rig.edge(),
+                        requests,
+                        (batch, _) -> chances(batch.size()),
+                        file,
+                        this,
+                        /* salt= */ 0);
     }
 
     private float[] chances(int count) {

@@ -17,6 +17,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.prediction.SimulatedWarmer;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.testing.LoggedErrors;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,13 @@ final class NodeSimulation implements Edges {
     private static final int PASS_THROUGH_SECONDS = 5;
 
     private static final int MAX_SMALL_HOSTS = 7;
+
+    /**
+     * The warmers of a run with faults. Their clocks run fast, because a warmer rests for a minute
+     * after an error, which is longer than a run.
+     */
+    private static final SimulatedWarmer.Settings HASTY_WARMERS =
+            new SimulatedWarmer.Settings(Duration.ofHours(1), 60);
 
     private static final Map<String, Routes> ROUTES = new ConcurrentHashMap<>();
 
@@ -90,6 +99,9 @@ final class NodeSimulation implements Edges {
     private boolean hasCompression;
     private @Nullable Routes scriptedRoutes;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
+    private SimulatedWarmer.@Nullable Settings warmers;
+    private final List<Refresh> refreshes = new ArrayList<>();
+    private Duration renderTime = Duration.ZERO;
     private boolean isStalled;
     private long losses;
     private long lastPurgeIndex;
@@ -99,6 +111,9 @@ final class NodeSimulation implements Edges {
     interface FileWork {
         void run() throws IOException;
     }
+
+    /** A request that a node's warmer has sent to an origin. */
+    record Refresh(int node, String target, long startNanos) {}
 
     private NodeSimulation(
             ServerSimulation simulation,
@@ -142,6 +157,26 @@ final class NodeSimulation implements Edges {
     }
 
     /**
+     * Works like {@link #liveWithGenericPreset}, but the nodes keep the second site warm.
+     *
+     * @param counts receives the number of times that each kind of event occurred
+     */
+    static void liveWithWarmLogins(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        live(seed, false, counts, NodeSimulation::withWarmLogins, tracer);
+    }
+
+    /**
+     * Runs a simulation in which the purged pages belong to a generic site that is kept warm.
+     *
+     * @param counts receives the number of times that each kind of event occurred
+     */
+    static ServerSimulation.Outcome liveWithWarmPages(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        return live(seed, false, counts, NodeSimulation::withWarmPages, tracer);
+    }
+
+    /**
      * Runs a simulation with enough traffic for the nodes to check their hits against the origin.
      *
      * @param counts receives the number of times that each kind of event occurred
@@ -153,7 +188,7 @@ final class NodeSimulation implements Edges {
 
     /**
      * Runs a simulation with a {@link Shop} and with {@link SiteVisitors}, in which the presets for
-     * WordPress and Ghost serve pages while they are refreshed.
+     * WordPress and Ghost serve pages while they are refreshed, and keep them warm.
      *
      * @param counts receives the number of times that each kind of event occurred
      */
@@ -560,6 +595,18 @@ origins:
   - { pattern: "b/**", origin: "http://localhost:1", stale-when-partitioned: 0s, allow: 192.0.2.1 }
 """
                         .formatted(plan.staleMillis());
+        if (origin.hasGuestPages()) {
+            text =
+                    """
+                    trusted-proxies: 192.0.2.1
+                    sites:
+                      - { hosts: %s, origin: "http://localhost:1", %s,
+                          stale-when-partitioned: %dms,
+                          routes: [{ path: "b/**", stale-when-partitioned: 0s }] }
+                    """
+                            .formatted(
+                                    Key.HOST, SiteVisitors.Settings.WARM.yaml, plan.staleMillis());
+        }
         if (hasCompression) {
             text = text.replace(" }", ", compress: on }");
         }
@@ -595,7 +642,51 @@ origins:
     private NodeSimulation withPresetPages() {
         visitors = new SiteVisitors(this, SiteVisitors.Settings.LONG_LIVED);
         shop = new Shop(this);
+        return withWarmers(HASTY_WARMERS);
+    }
+
+    private NodeSimulation withWarmLogins() {
+        visitors = new SiteVisitors(this, List.of(SiteVisitors.Settings.WARM));
+        return withWarmers(HASTY_WARMERS);
+    }
+
+    private NodeSimulation withWarmPages() {
+        origin.serveGuestPages();
+        return withWarmers(HASTY_WARMERS);
+    }
+
+    /** Lets each node run a warmer. Call this before the nodes start. */
+    NodeSimulation withWarmers(SimulatedWarmer.Settings settings) {
+        warmers = settings;
         return this;
+    }
+
+    /** Returns the settings of the warmers, or null if the nodes run none. */
+    SimulatedWarmer.@Nullable Settings warmers() {
+        return warmers;
+    }
+
+    /** Makes the origins take the given time to answer a read. */
+    NodeSimulation withRenderTime(Duration time) {
+        renderTime = time;
+        return this;
+    }
+
+    long renderNanos(RequestHead request) {
+        return request.isRead() ? renderTime.toNanos() : 0;
+    }
+
+    /** Records that an origin gets a request from a node's warmer. */
+    void refreshed(int id, RequestHead request) {
+        refreshes.add(new Refresh(id, request.target(), world().nowNanos()));
+        if (!isCalm) {
+            count("refreshes for " + request.authority());
+        }
+    }
+
+    /** Returns the requests that the origins have received from the warmers, oldest first. */
+    List<Refresh> refreshes() {
+        return List.copyOf(refreshes);
     }
 
     private NodeSimulation withGenericPreset() {

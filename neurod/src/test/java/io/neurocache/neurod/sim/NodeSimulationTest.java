@@ -39,10 +39,29 @@ class NodeSimulationTest extends SimulationSeries {
         }
     }
 
+    @SeededTest
+    void purgesHoldOnAGenericSiteThatIsKeptWarm(Seeds seeds) {
+        Map<String, Long> counts = new TreeMap<>();
+        seeds.forEach(
+                TestSize.of(2, 6),
+                seed -> NodeSimulation.liveWithWarmPages(seed, counts, tracer(seeds, seed)));
+        System.out.println(counts);
+        if (seeds.runsAllFixedSeeds()) {
+            assertThat(counts).containsKey("refreshes for " + Key.HOST);
+        }
+    }
+
     @Test
     @Tag("long")
     void seedDeterminesTheRun() {
         assertThat(run(1, null)).isEqualTo(run(1, null));
+    }
+
+    @Test
+    @Tag("long")
+    void seedDeterminesTheRunOfTheWarmers() {
+        assertThat(NodeSimulation.liveWithWarmPages(1, new TreeMap<>(), null))
+                .isEqualTo(NodeSimulation.liveWithWarmPages(1, new TreeMap<>(), null));
     }
 
     @Override

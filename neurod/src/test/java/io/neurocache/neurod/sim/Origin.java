@@ -28,12 +28,17 @@ final class Origin {
     static final String PASSING = "passing";
 
     private static final int PASSING_TAGS = 8;
+
+    /** An age at which a page of a site that is kept warm has two seconds left to be served. */
+    private static final int NEARLY_TOO_OLD_SECONDS = 60 + 9 * 3_600 - 2;
+
     private static final long PAST_MILLIS = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
     private static final Set<Integer> FILMS = Set.of(1, 3, 4, 6);
 
     private final int[] versions;
     private final boolean hasFilms;
     private final boolean hasGuesses;
+    private boolean hasGuestPages;
     private int filmResponses;
     private boolean isDown;
     private int outages;
@@ -71,6 +76,22 @@ final class Origin {
     /** Returns the whole body of a version. Some are long enough to be compressed. */
     static String body(Key key, int version) {
         return version + " " + (key.path() + " ").repeat(key.number() == 7 ? 400 : 2);
+    }
+
+    /** Turns most pages into private HTML, which only the generic preset stores. */
+    void serveGuestPages() {
+        hasGuestPages = true;
+    }
+
+    boolean hasGuestPages() {
+        return hasGuestPages;
+    }
+
+    private boolean isGuestPage(Key key) {
+        return hasGuestPages
+                && key.number() < versions.length
+                && key.number() % 4 != 2
+                && !isFilm(key);
     }
 
     boolean isFilm(Key key) {
@@ -133,9 +154,9 @@ final class Origin {
             fields.set("Date", HttpDate.format(PAST_MILLIS));
         }
         if (key.number() % 4 == 1 && !isFilm(key) && version % 3 != 0) {
-            // These versions expire on arrival, so that the nodes see them unchanged often enough
-            // to serve them stale before the next purge.
-            fields.add("Age", "1");
+            // These versions expire on arrival, so that the nodes serve them stale or refresh them
+            // before the next purge.
+            fields.add("Age", String.valueOf(isGuestPage(key) ? NEARLY_TOO_OLD_SECONDS : 1));
         }
         if (key.number() % 5 == 3) {
             fields.add("Vary", "Accept-Language");
@@ -151,7 +172,7 @@ final class Origin {
             return film(request, version, fields.add("Content-Type", "application/wasm"));
         }
         String body = body(key, version);
-        fields.add("Content-Type", "text/plain");
+        fields.add("Content-Type", isGuestPage(key) ? "text/html" : "text/plain");
         if (key.number() % 3 != 2) {
             fields.add("Content-Length", String.valueOf(body.length()));
         }
@@ -164,6 +185,9 @@ final class Origin {
     }
 
     private Fields lifetime(Key key) {
+        if (isGuestPage(key)) {
+            return Fields.of("Cache-Control", "private");
+        }
         // The pages that SimZones adds state their lifetime, because it counts their requests.
         if (hasGuesses && key.number() < versions.length && key.number() % 4 != 2) {
             return suggestingLifetime(key.number() % 4 == 1 ? 1 : 3_600);

@@ -64,6 +64,8 @@ class PresetPagesSimulationTest {
             assertThat(counts)
                     .containsKeys(
                             "confirmed edits",
+                            "refreshes for " + Application.HOST,
+                            "refreshes for " + Shop.HOST,
                             "stale hits after an order",
                             "stale hits of old pages");
         }

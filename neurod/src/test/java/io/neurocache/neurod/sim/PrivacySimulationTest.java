@@ -1,5 +1,6 @@
 package io.neurocache.neurod.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.neurocache.cluster.sim.ServerSimulation;
@@ -7,6 +8,8 @@ import io.neurocache.cluster.sim.SimulationSeries;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +27,18 @@ class PrivacySimulationTest extends SimulationSeries {
         seeds.forEach(
                 TestSize.of(2, 12),
                 seed -> NodeSimulation.liveWithGenericPreset(seed, tracer(seeds, seed)));
+    }
+
+    @SeededTest
+    void aSiteThatIsKeptWarmSharesOnlyTheNodesPages(Seeds seeds) {
+        Map<String, Long> counts = new TreeMap<>();
+        seeds.forEach(
+                TestSize.of(2, 6),
+                seed -> NodeSimulation.liveWithWarmLogins(seed, counts, tracer(seeds, seed)));
+        System.out.println(counts);
+        if (seeds.runsAllFixedSeeds()) {
+            assertThat(counts).containsKey("refreshes for " + Application.HOST);
+        }
     }
 
     /** In this run, a peer breaks off while it passes on a visitor's first visit. */

@@ -108,7 +108,11 @@ final class Shop {
         send(
                 "GET",
                 "/product/" + random.nextInt(PAGES),
-                Fields.of("User-Agent", random.chance(200) ? "ExampleBot" : "Browser"),
+                Fields.of(
+                        "User-Agent",
+                        random.chance(200) ? "ExampleBot" : "Browser",
+                        "X-Forwarded-For",
+                        "198.51.100." + random.between(100, 200)),
                 (head, body, _) -> {
                     if (body.equals(FIREWALL)) {
                         world.violated("NoFirewallPage", "a reader gets " + head);

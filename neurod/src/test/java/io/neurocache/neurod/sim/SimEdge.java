@@ -10,6 +10,7 @@ import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.forwarding.Forwarder;
@@ -48,6 +49,9 @@ import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.SimulatedWatchdog;
 import io.neurocache.neurod.prediction.PopularObjects;
+import io.neurocache.neurod.prediction.RingObserver;
+import io.neurocache.neurod.prediction.SimulatedWarmer;
+import io.neurocache.neurod.prediction.WarmerFile;
 import io.neurocache.neurod.prediction.eviction.PolicyEviction;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.raft.sim.SimRandom;
@@ -55,10 +59,12 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -118,6 +124,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
     private final PopularObjects popular;
     private final CacheListener listener;
+    private final RingObserver requests = new RingObserver(Unobserved.CACHE, this::warmerNanos);
+    private @Nullable SimulatedWarmer warmer;
     private @Nullable ExchangeHandler handler;
     private @Nullable SimLoop running;
     private PeerSet published = PeerSet.ALONE;
@@ -195,7 +203,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,
                         new RaftCatalog(server, id),
-                        Unobserved.EDGE);
+                        observers());
         if (!simulation.isLarge()) {
             disk.opened();
         }
@@ -226,6 +234,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         new ForgottenPurges(core, index -> simulation.discardedBefore(id, index)),
                         (index, purge, found) -> {
                             simulation.applied(index, purge);
+                            requests.purged();
                             copyAfterPurge();
                             if (world.isTraced()) {
                                 world.trace(
@@ -237,6 +246,16 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                             }
                         });
         main.execute(() -> awaitLease(world.nowNanos() + LEASE_WAIT_NANOS));
+    }
+
+    private EdgeObservers observers() {
+        return simulation.warmers() == null
+                ? Unobserved.EDGE
+                : new EdgeObservers(
+                        requests,
+                        Unobserved.EVICTIONS,
+                        requests::responseStarted,
+                        Unobserved.RESPONSES);
     }
 
     private void publishPeers(PeerSet peers) {
@@ -283,6 +302,20 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         if (simulation.hasCopies()) {
             copyLater();
         }
+        SimulatedWarmer.Settings settings = simulation.warmers();
+        if (settings != null) {
+            var file =
+                    new WarmerFile(
+                            disk.file().resolveSibling("warm-pages"),
+                            () -> Instant.ofEpochMilli(millis()));
+            warmer = new SimulatedWarmer(core, requests, file, random.nextLong());
+            warmer.run(worker("predict"), settings);
+        }
+    }
+
+    private long warmerNanos() {
+        return Objects.requireNonNull(simulation.warmers()).speed() * world.nowNanos()
+                + simulation.zones().skippedMillis() * World.MILLI;
     }
 
     /** Runs the rounds more often than a real node does, because simulations are short. */
@@ -375,10 +408,18 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         TimeUnit.MILLISECONDS);
     }
 
+    /** Tells the peers that this node is about to stop, which is how a clean shutdown begins. */
+    void announceShutdown() {
+        membership.announceShutdown();
+    }
+
     /** Ends the process, gracefully or not. */
     void end(boolean isClean) throws IOException {
         isAlive = false;
         if (isClean) {
+            if (warmer != null) {
+                warmer.close();
+            }
             core.close();
         } else {
             disk.abandon(core);
@@ -457,7 +498,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                 new SimExchange(
                         loops.get(random.nextInt(loops.size())),
                         body,
-                        isSpread ? spreading(request, receiver) : receiver);
+                        isSpread ? spreading(request, receiver) : receiver,
+                        observers().starts());
         exchange.eventLoop().execute(() -> exchange.start(serving, request));
         return exchange;
     }

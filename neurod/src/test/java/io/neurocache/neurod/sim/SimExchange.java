@@ -10,16 +10,25 @@ import io.netty.util.DefaultAttributeMap;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Obstacle;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.exchange.Visitor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A request of a client or a peer at a {@link SimEdge}. Single-threaded. */
@@ -30,9 +39,9 @@ final class SimExchange implements Exchange {
     private final EventLoop loop;
     private final String requestBody;
     private final Receiver receiver;
+    private final Consumer<RequestRecord> starts;
     private final StringBuilder body = new StringBuilder();
-    private @Nullable RequestHead request;
-    private @Nullable Visitor visitor;
+    private @Nullable Report report;
     private @Nullable Listener listener;
     private boolean isEnded;
     private boolean isComplete;
@@ -47,7 +56,47 @@ final class SimExchange implements Exchange {
         void end(@Nullable String body, Fields trailers);
     }
 
-    SimExchange(EventLoop loop, String requestBody, Receiver receiver) {
+    /** What the edge's observers learn about the exchange. */
+    private static final class Report extends RequestRecord {
+        Report(ExchangeHandler handler, RequestHead sent, Visitor connected) {
+            super(handler, sent, connected);
+            source = request().fields().contains(PeerRequestInfo.NAME) ? Outcome.TO_PEER : source;
+        }
+
+        void routed(@Nullable Route matched, String cacheKey) {
+            route = matched;
+            key = cacheKey;
+        }
+
+        void describe(Outcome outcome, String asked) {
+            source = source == Outcome.TO_PEER ? source : outcome;
+            upstream = asked;
+        }
+
+        void selected(long fresh, long lifetime, Supplier<SelectedVariant> selected) {
+            freshMillis = fresh;
+            lifetimeMillis = lifetime;
+            variant = selected;
+        }
+
+        void missed(MissReason reason, Obstacle obstacle) {
+            missed = new Missed(reason, obstacle);
+        }
+
+        void started(ResponseHead head) {
+            status = (short) head.status();
+            isHtml = "text/html".equals(head.fields().first("Content-Type"));
+        }
+    }
+
+    /**
+     * Creates an exchange.
+     *
+     * @param starts gets the record of the exchange when its response starts
+     */
+    SimExchange(
+            EventLoop loop, String requestBody, Receiver receiver, Consumer<RequestRecord> starts) {
+        this.starts = starts;
         this.loop = loop;
         this.requestBody = requestBody;
         this.receiver = receiver;
@@ -55,10 +104,10 @@ final class SimExchange implements Exchange {
 
     /** Passes the request to a handler, as the servers do. */
     void start(ExchangeHandler handler, RequestHead sent) {
-        request = handler.received(sent);
-        visitor =
-                handler.identify(
-                        request,
+        report =
+                new Report(
+                        handler,
+                        sent,
                         new Visitor(CLIENT.getAddress(), List.of(), sent.scheme(), protocol()));
         handler.handle(this);
     }
@@ -96,7 +145,10 @@ final class SimExchange implements Exchange {
                 });
         storedFields.release();
         if (!isEnded) {
-            receiver.head(new ResponseHead(head.status(), fields.build()));
+            var whole = new ResponseHead(head.status(), fields.build());
+            report().started(whole);
+            starts.accept(report());
+            receiver.head(whole);
         }
         if (!bodyFollows) {
             finish(Fields.EMPTY);
@@ -139,12 +191,36 @@ final class SimExchange implements Exchange {
 
     @Override
     public RequestHead request() {
-        return Objects.requireNonNull(request);
+        return report().request();
     }
 
     @Override
     public Visitor visitor() {
-        return Objects.requireNonNull(visitor);
+        return report().visitor();
+    }
+
+    private Report report() {
+        return Objects.requireNonNull(report);
+    }
+
+    @Override
+    public void routed(@Nullable Route route, String key) {
+        report().routed(route, key);
+    }
+
+    @Override
+    public void describe(Outcome source, String upstream) {
+        report().describe(source, upstream);
+    }
+
+    @Override
+    public void selected(long freshMillis, long lifetimeMillis, Supplier<SelectedVariant> variant) {
+        report().selected(freshMillis, lifetimeMillis, variant);
+    }
+
+    @Override
+    public void missed(MissReason reason, Obstacle obstacle) {
+        report().missed(reason, obstacle);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -61,9 +62,12 @@ final class SimUpstreams implements OriginClient, PeerClient {
             OriginListener listener) {
         Call call = new Call(loop, "origin", request, listener);
         simulation.zones().askedOrigin(id, request);
+        if (caller.purpose() == Purpose.REFRESH) {
+            simulation.refreshed(id, request);
+        }
         long askedIndex = Objects.requireNonNull(simulation.edge(id)).appliedIndex();
         world.after(
-                originDelay(),
+                originDelay() + simulation.renderNanos(request),
                 () -> {
                     Origin.Response response = simulation.respond(request, askedIndex);
                     world.trace(
@@ -166,7 +170,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         world.after(
                 simulation.zones().isWatched(request)
                         ? 60 * World.SECOND
-                        : PEER_TIMEOUT_MILLIS * World.MILLI,
+                        : PEER_TIMEOUT_MILLIS * World.MILLI + 2 * simulation.renderNanos(request),
                 () -> {
                     if (!call.isOver) {
                         failedNanos.put(peer, world.nowNanos());

@@ -50,7 +50,8 @@ final class SiteVisitors {
         DJANGO("preset: django", "sessionid"),
         NEXTJS("preset: nextjs", "sid"),
         GHOST("preset: ghost", "ghost-members-ssr"),
-        GENERIC("preset: generic", "sid");
+        GENERIC("preset: generic", "sid"),
+        WARM("preset: generic, stale-while-revalidate: 9h, prefetch: warm", "sid");
 
         /** The settings of ordinary runs. Adding one would change the meaning of recorded seeds. */
         static final List<Settings> USUAL = List.of(DEFAULT, TTL, WORDPRESS, DJANGO, NEXTJS);
@@ -64,6 +65,10 @@ final class SiteVisitors {
         Settings(String yaml, String sessionCookie) {
             this.yaml = yaml;
             this.sessionCookie = sessionCookie;
+        }
+
+        boolean isGeneric() {
+            return this == GENERIC || this == WARM;
         }
 
         boolean countsUnknownCookies() {
@@ -109,8 +114,7 @@ final class SiteVisitors {
         world = simulation.world();
         random = SimRandom.of(simulation.plan().seed(), STREAM);
         settings = choices.get(Math.floorMod(simulation.plan().seed() / 2, choices.size()));
-        application =
-                new Application(random, simulation.plan().hasFilms(), settings == Settings.GENERIC);
+        application = new Application(random, simulation.plan().hasFilms(), settings.isGeneric());
         firewall = new Firewall(simulation.plan().seed());
         rules = new PrivacyRules(world, application, settings == Settings.TTL);
         people =
@@ -297,7 +301,7 @@ final class SiteVisitors {
                 () -> whyNoHit(node, Form.STATIC_FILE, Caching.MODIFIED_EARLIER, ANONYMOUS, 2));
         insist("HitsOnTime", () -> whyNoHit(node, Form.STATIC_FILE, Caching.LONG, SIGNED_IN, 2));
 
-        if (settings == Settings.GENERIC) {
+        if (settings.isGeneric()) {
             insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.PRIVATE, ANONYMOUS, 2));
         }
         Form form = random.chance(700) ? Form.HTML : Form.STATIC_FILE;

@@ -151,8 +151,8 @@ final class Traffic {
     }
 
     /**
-     * Adds an address and sometimes a cookie, because visitors with cookies are checked
-     * differently.
+     * Adds an address, because a page is warmed only once two clients have read it. Some visitors
+     * also get a cookie, because those are checked differently.
      */
     private Fields ofAnyVisitor(Fields fields) {
         int visitor = random.between(2, 100);
@@ -192,7 +192,8 @@ final class Traffic {
         Fields fields =
                 Fields.of(
                         "Accept-Language", simulation.isCalm() || random.chance(700) ? "en" : "de");
-        if (simulation.hasChecks() && !simulation.isCalm()) {
+        if ((simulation.hasChecks() || simulation.origin().hasGuestPages())
+                && !simulation.isCalm()) {
             fields = ofAnyVisitor(fields);
         }
         boolean isFilm = simulation.origin().isFilm(key);
