@@ -279,7 +279,8 @@ final class WarmerAdapter implements WarmedCache {
 
     @Override
     public int nodes() {
-        return edge.peerCount() + 1;
+        // A node that is out of service keeps its share, because it may have spent it already.
+        return edge.peers().all().size() + 1;
     }
 
     @Override
