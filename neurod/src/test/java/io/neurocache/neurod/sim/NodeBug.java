@@ -9,19 +9,19 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            2410898,
+            2488534,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
             "cluster.appliedIndex()"),
     PURGED_RESPONSE_IS_SHARED(
-            2195,
+            2308,
             NodeBug::isStrict,
             "edge/cache/fill/FillDelivery.java",
             "|| [!purgeGuard.isCurrent()] ||",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            54274,
+            56808,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
@@ -39,13 +39,13 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            279153,
+            285712,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            43174,
+            50528,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,7 +63,7 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            1077978,
+            1150439,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
@@ -105,7 +105,7 @@ enum NodeBug implements SimulatedBug {
             "if ([!purgeGuard.mayPublish()])",
             "false"),
     PENDING_PURGE_IS_IGNORED(
-            2386,
+            3331,
             plan -> isStrict(plan) && plan.hasSlowDisks(),
             "edge/store/Variants.java",
             "if ([purges.isEmpty()] ||",
@@ -129,7 +129,7 @@ enum NodeBug implements SimulatedBug {
             "[Math.max(settledIndex, skippedIndex)]",
             "index"),
     OLDER_SLAB_IS_TRUSTED(
-            69075,
+            79585,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
@@ -182,7 +182,7 @@ enum NodeBug implements SimulatedBug {
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PENDING_NODE_IS_NOT_LISTED(
-            6569,
+            8487,
             NodePlan::servesCutOffForever,
             "edge/handler/write/WriteReplies.java",
             "var nodes = [pending.stream()].map(",

@@ -48,12 +48,12 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            1514,
+            2173,
             "edge/cache/fill/ResponseRules.java",
             "mayResume = [terms.allowStoringFrom(request.sender())];",
             "true"),
     TOKEN_GETS_A_GUESS(
-            467, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
+            564, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
     // Rule 4
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
@@ -73,7 +73,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            1676, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            2062, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
@@ -110,7 +110,7 @@ enum PrivacyBug implements SimulatedBug {
             "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
             ""),
     RANGE_REQUEST_IS_REPEATED(
-            155, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true"),
+            210, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true"),
 
     // The inspection of the answer to the node's own request
     PAGE_THAT_IS_CUT_OFF_IS_STORED(
@@ -121,7 +121,7 @@ enum PrivacyBug implements SimulatedBug {
             "[!isConfirmed(sample.render())]",
             "false"),
     SESSION_IN_THE_PAGE_IS_STORED(
-            38, "edge/cache/inspection/Render.java", "&& [values == other.values]", "true") {
+            52, "edge/cache/inspection/Render.java", "&& [values == other.values]", "true") {
         @Override
         public void run(long candidate) {
             NodeSimulation.liveWithGenericPreset(candidate, null);
