@@ -115,6 +115,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         int peer = member(address);
         simulation.zones().askedPeer(id, peer, request);
         Call call = new Call(loop, address.hostAndPort(), request, listener);
+        long askedIndex = Objects.requireNonNull(simulation.edge(id)).appliedIndex();
         SimExchange.Receiver back =
                 new SimExchange.Receiver() {
                     @Override
@@ -134,7 +135,8 @@ final class SimUpstreams implements OriginClient, PeerClient {
                                         + head.fields().first(PeerRequestInfo.NAME));
                         checkIndex(peer, head);
                         simulation.zones().peerResponded(request, head);
-                        simulation.network().send(peer, id, () -> call.head(head));
+                        ResponseHead dated = askedAt(askedIndex, head);
+                        simulation.network().send(peer, id, () -> call.head(dated));
                     }
 
                     @Override
@@ -191,6 +193,20 @@ final class SimUpstreams implements OriginClient, PeerClient {
         if (info != null && asked != null && info.asOfIndex() > Long.parseLong(asked)) {
             world.violated("CopiesKeepTheirIndex", "n" + peer + " sends " + head);
         }
+    }
+
+    /**
+     * Notes this node's index in a response that a peer has fetched for it. The peer may lag
+     * behind, but it asked the origin only after this node had applied that index.
+     */
+    private static ResponseHead askedAt(long index, ResponseHead head) {
+        PeerResponseInfo info = PeerResponseInfo.of(head.fields());
+        String asked = head.fields().first(Origin.ASKED_INDEX);
+        if (info == null || asked == null || info.asOfIndex() != PeerResponseInfo.NOW) {
+            return head;
+        }
+        String latest = String.valueOf(Math.max(index, Long.parseLong(asked)));
+        return head.withFields(head.fields().toBuilder().set(Origin.ASKED_INDEX, latest).build());
     }
 
     /**
