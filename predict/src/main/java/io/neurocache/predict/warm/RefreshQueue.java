@@ -183,8 +183,9 @@ final class RefreshQueue {
      * Pays for the running refresh, and returns its URL.
      *
      * @param purgedAt the time of the latest purge
+     * @param nodes the number of nodes that send refreshes to the origin
      */
-    KnownUrl ended(RefreshResult result, double purgedAt, double now) {
+    KnownUrl ended(RefreshResult result, double purgedAt, int nodes, double now) {
         KnownUrl url = Objects.requireNonNull(running);
         running = null;
         if (result.ending() == Ending.NOT_NEEDED) {
@@ -194,12 +195,12 @@ final class RefreshQueue {
         allowance.spend(cost, now);
         costSeconds += (cost - costSeconds) / RECENT_REFRESHES;
 
-        // Resting for as long as the refresh took leaves even a single worker to the visitors for
-        // half of the time. A single slow render says little, so the faster of the last two counts.
+        // This rest leaves even a single worker to the visitors for half of the time. A single slow
+        // render says little, so the faster of the last two counts.
         double seconds = Math.min(result.tookSeconds(), lastSeconds);
         lastSeconds = result.tookSeconds();
         if (seconds > FAST_SECONDS) {
-            restUntil(now + Math.min(seconds, SLOW_SECONDS));
+            restUntil(now + (2 * nodes - 1) * Math.min(seconds, SLOW_SECONDS));
         }
         givingWaySince = now;
         if (seconds > SLOW_SECONDS) {

@@ -314,7 +314,7 @@ public final class Warmer {
                         .findFirst()
                         .orElseThrow(() ->
                                 new IllegalArgumentException("no refresh is running for " + key));
-        KnownUrl url = queue.ended(result, purgedAt, now);
+        KnownUrl url = queue.ended(result, purgedAt, cache.nodes(), now);
         if (url.ended(result, purgedAt, now) && urls.contains(url) && url.rank >= 0) {
             // The pause matters if the origin is itself a cache, whose copy is about to expire too.
             plan(url, url.wasPurged ? now + PURGE_DELAY_SECONDS : now + url.earlySeconds() / 2);

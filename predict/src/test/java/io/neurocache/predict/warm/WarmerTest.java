@@ -124,6 +124,16 @@ class WarmerTest {
     }
 
     @Test
+    void aClusterLeavesASlowOriginToItsVisitorsForHalfOfTheTime() {
+        site = new SimulatedSite(3, new RateForecaster());
+        makeKnown(pages("/", 90));
+        site.renderSeconds = 3;
+        site.edit();
+        site.pass(180);
+        assertThat(prefetched()).hasSize(30);
+    }
+
+    @Test
     void fastRefreshesNeitherRestNorGiveWayToRequestsForFiles() {
         makeKnown(pages("/", 5));
         site.edit();
