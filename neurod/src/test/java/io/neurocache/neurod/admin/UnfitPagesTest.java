@@ -408,6 +408,9 @@ class UnfitPagesTest {
                                         : inLayout);
         rig.pass(Duration.ofHours(2));
         rig.get("/popular", "User-Agent", "Mozilla/5.0");
+        // This scanner passes for a reader, and gets the same page as the node.
+        rig.get("/probed", "User-Agent", "Mozilla/5.0 scan");
+        rig.get("/probed", "User-Agent", "Mozilla/5.0 scan");
 
         visit(3, "User-Agent", "ExampleBot");
 

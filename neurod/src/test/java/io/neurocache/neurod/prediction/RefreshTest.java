@@ -390,6 +390,36 @@ class RefreshTest implements PredictionListener {
     }
 
     @Test
+    void aPageThatKeepsFailingForVisitorsDoesNotStopTheRefreshes() throws IOException {
+        visitChance = 0;
+        makePopular("/broken");
+        pass(11);
+        visitChance = .8f;
+        special = request -> request.target().equals("/broken") ? "500 Error" : null;
+
+        for (int i = 0; i < 30; i++) {
+            assertEquals("v1", get("/broken").body());
+            get("/live.css");
+            pass(4);
+        }
+
+        assertThat(prefetches()).anyMatch(each -> each.target().equals("/live.css"));
+    }
+
+    @Test
+    void aGuessedPageIsNotRefreshedWhenItsPresetNoLongerSaysAnything(@TempDir Path folder)
+            throws Exception {
+        serveGuessedPages(folder, "preset: django, prefetch: off");
+        makePopular("/");
+        serveGuessedPages(folder, "preset: django");
+        requests.purged();
+
+        pass(11);
+
+        assertThat(prefetches()).isEmpty();
+    }
+
+    @Test
     void failedRefreshIsNotRepeated() throws IOException {
         makePopular("/");
         fields = "Cache-Control: no-store";

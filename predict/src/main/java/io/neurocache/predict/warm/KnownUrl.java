@@ -159,7 +159,8 @@ final class KnownUrl {
     private void stored(double secondsLeft, double lifetimeSeconds, double now) {
         lifetime = lifetimeSeconds;
         history.setLifetime(lifetime);
-        boolean isNewCopy = now + secondsLeft > expires + Warmer.MAX_DELAY_SECONDS;
+        boolean isNewCopy =
+                secondsLeft > 0 && now + secondsLeft > expires + Warmer.MAX_DELAY_SECONDS;
         failures = isNewCopy ? 0 : failures;
         expires = now + secondsLeft;
         wasPurged = false;

@@ -310,8 +310,8 @@ final class Inspection {
         }
         boolean showsLayout = mayBeGuestPage && history.hasReader(key);
         if (!sample.defect().equals(Label.NONE) || !isConfirmed(sample.render())) {
-            if (showsLayout) {
-                history.forgetLayout(route.site());
+            if (showsLayout && sample.defect().equals(Label.NONE)) {
+                history.suspect(route.site());
             }
             return history.reject(key, variant(), sample);
         }

@@ -99,14 +99,21 @@ final class RenderHistory {
         return stored(LAYOUT + site) instanceof Render.Page page ? page : null;
     }
 
-    /** Records the page that {@link #layout} returns. */
-    void setLayout(String site, Render page) {
-        references.put(hash.applyAsLong(LAYOUT + site), page, clock.nanoTime() + KEPT.toNanos());
+    /** Records the page that {@link #layout} returns, unless the site is under suspicion. */
+    synchronized void setLayout(String site, Render page) {
+        if (!Reason.UNCONFIRMED.equals(stored(LAYOUT + site))) {
+            references.put(
+                    hash.applyAsLong(LAYOUT + site), page, clock.nanoTime() + KEPT.toNanos());
+        }
     }
 
-    /** Records that the node has got something other than a reader. */
-    void forgetLayout(String site) {
-        references.remove(hash.applyAsLong(LAYOUT + site));
+    /**
+     * Records that the node has got something other than a reader. The site then has no layout for
+     * a day, because a scanner that gets a bot filter's page could otherwise pass it off as one.
+     */
+    synchronized void suspect(String site) {
+        long expiryNanos = clock.nanoTime() + Duration.ofDays(1).toNanos();
+        references.put(hash.applyAsLong(LAYOUT + site), Reason.UNCONFIRMED, expiryNanos);
     }
 
     private @Nullable Object stored(String key) {

@@ -179,7 +179,12 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
         }
         boolean isBusy = !upstreams.origins().hasSpareSlot(request.group());
         try (ObjectRef object = stored.acquire(request)) {
-            State state = object == null ? State.ABSENT : state(key, object);
+            State state =
+                    object == null
+                            ? State.ABSENT
+                            : route.needsConsent(object.head().terms())
+                                    ? State.FORBIDDEN
+                                    : state(key, object);
             long freshMillis =
                     object != null && state == State.FRESH
                             ? Expiry.freshMillis(freshness(key, object), clock.millis())

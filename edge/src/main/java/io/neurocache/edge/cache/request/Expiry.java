@@ -4,7 +4,6 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.store.StoredHead;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +13,13 @@ public final class Expiry {
 
     /**
      * Returns how long a newly fetched response can be served without waiting for the origin, or 0
-     * if the response is not eligible for refreshing. A page with a guessed lifetime may be a link
-     * that performs an action, so it is eligible only if the preset or the operator has set {@code
-     * prefetch}. Whether that setting allows a refresh is checked when one is due.
+     * if the response is not eligible for refreshing. Whether {@code prefetch} is turned off is
+     * checked only when a refresh is due.
      */
     public static long lifetimeMillis(@Nullable Route route, StoredHead head, long bodyBytes) {
         Freshness freshness = head.freshness();
         return route == null
-                        || (head.terms().isGuessedPage() && route.find(RouteKey.PREFETCH) == null)
+                        || route.needsConsent(head.terms())
                         || head.status() != 200
                         || head.isUpload()
                         || freshness.alwaysValidate()

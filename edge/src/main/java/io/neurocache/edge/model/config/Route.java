@@ -626,6 +626,14 @@ public final class Route {
     }
 
     /**
+     * Returns whether a response must not be refreshed until the preset or the operator sets {@code
+     * prefetch}. A page with a guessed lifetime may be a link that performs an action.
+     */
+    public boolean needsConsent(SharingTerms terms) {
+        return terms.isGuessedPage() && find(RouteKey.PREFETCH) == null;
+    }
+
+    /**
      * Returns whether the node may refresh a URL as far as its query is concerned. Links with a
      * query often perform an action, and an application answers any query that a client invents.
      */
