@@ -16,12 +16,14 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
+import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.server.limits.RejectReason;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +57,15 @@ final class Http2Connection extends Http2ConnectionHandler {
     private static final int MAX_EMPTY_DATA_FRAMES = 10;
     private static final int MAX_QUEUED_CONTROL_FRAMES = 1_000;
 
+    /** The type of the PRIORITY_UPDATE frame (RFC 9218 §7.1). */
+    private static final byte PRIORITY_UPDATE = 0x10;
+
+    /**
+     * The number of priority frames that a client may send for each of its requests. Further ones
+     * count toward the flood limit. Chromium sends two whenever an image scrolls into view.
+     */
+    static final int PRIORITY_FRAMES_PER_REQUEST = 16;
+
     /**
      * The value that disables Netty's graceful shutdown timeout. The default of 0 would close open
      * streams immediately after GOAWAY.
@@ -63,6 +74,9 @@ final class Http2Connection extends Http2ConnectionHandler {
 
     final FlushConsolidator flush;
     final ClientConnection client;
+    final ResponseOrder order = new ResponseOrder();
+    final Http2Scheduler scheduler;
+    final SendBuffers buffers;
 
     /**
      * The rate limit on requests that the client cancels immediately, and on frames that do not
@@ -95,6 +109,13 @@ final class Http2Connection extends Http2ConnectionHandler {
     /** The number of closed streams whose responses the client is known to have read. */
     private long readStreams;
 
+    private long priorityFramesLeft;
+
+    /** The last stream whose priority was updated before it was opened, or 0 if there is none. */
+    private int earlyStream;
+
+    private Priority earlyPriority = Priority.NONE;
+
     private boolean hasSentData;
     private boolean isCompletingRead;
     private int emptyDataFrames;
@@ -102,11 +123,14 @@ final class Http2Connection extends Http2ConnectionHandler {
 
     private Http2Connection(
             ClientConnection client,
+            Http2Scheduler scheduler,
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
             Http2Settings settings) {
         super(decoder, encoder, settings);
         this.client = client;
+        this.scheduler = scheduler;
+        this.buffers = new SendBuffers(client.channel(), System.nanoTime());
         this.serverContext = client.server();
         this.floodLimit =
                 new FrequencyLimit(serverContext.options.floodClock(), this::closeForFlooding);
@@ -149,25 +173,18 @@ final class Http2Connection extends Http2ConnectionHandler {
         hasSentData = true;
     }
 
-    /**
-     * Builds a codec that lets each stream write a full frame at a time. Netty's default scheduler
-     * follows the RFC 7540 priorities, which RFC 9113 §5.3 deprecates, and writes 1 KiB at a time.
-     * For large bodies, that produces sixteen times as many frames and dominates CPU usage.
-     */
+    /** Builds a codec that uses {@link Http2Scheduler} and {@link Http2StreamOrder}. */
     private static final class Builder
             extends AbstractHttp2ConnectionHandlerBuilder<Http2Connection, Builder> {
-        private static final int CHUNK_BYTES = 16 << 10;
-
         private final ClientConnection client;
+        private final DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
+        private final Http2Scheduler scheduler = new Http2Scheduler(connection);
 
         Builder(ClientConnection client) {
             this.client = client;
         }
 
         Http2Connection create() {
-            DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
-            UniformStreamByteDistributor scheduler = new UniformStreamByteDistributor(connection);
-            scheduler.minAllocationChunk(CHUNK_BYTES);
             connection
                     .remote()
                     .flowController(new DefaultHttp2RemoteFlowController(connection, scheduler));
@@ -207,7 +224,7 @@ final class Http2Connection extends Http2ConnectionHandler {
                             /* autoAckPing= */ true,
                             /* validateHeaders= */ true,
                             /* validateRequiredPseudoHeaders= */ true);
-            var handler = new Http2Connection(client, decoder, encoder, settings);
+            var handler = new Http2Connection(client, scheduler, decoder, encoder, settings);
             TcpGuard guard = TcpGuard.of(client.channel().pipeline());
             handler.setCumulator(guard.frameInput);
             guard.enter(() -> CODEC_BYTES + frames.heldBytes(), handler::checkIdle);
@@ -219,7 +236,12 @@ final class Http2Connection extends Http2ConnectionHandler {
     private final class Frames extends Http2EventAdapter {
         @Override
         public void onStreamActive(Http2Stream stream) {
-            stream.setProperty(streamKey, new Http2RequestStream(stream, Http2Connection.this));
+            var request = new Http2RequestStream(stream, Http2Connection.this);
+            stream.setProperty(streamKey, request);
+            priorityFramesLeft += PRIORITY_FRAMES_PER_REQUEST;
+            if (stream.id() == earlyStream) {
+                request.place.update(earlyPriority);
+            }
             if (serverContext.drainAnnounced) {
                 announceDrain();
             }
@@ -255,6 +277,60 @@ final class Http2Connection extends Http2ConnectionHandler {
         @Override
         public void onRstStreamRead(ChannelHandlerContext ctx, int id, long errorCode) {
             request(connection().stream(id)).resetRead();
+        }
+
+        /**
+         * Handles the PRIORITY frame of RFC 7540, with which Chromium still changes a priority.
+         * Unlike other browsers, it sets the exclusive flag and derives the weight from the
+         * urgency.
+         */
+        @Override
+        public void onPriorityRead(
+                ChannelHandlerContext ctx, int id, int parent, short weight, boolean exclusive) {
+            countPriorityFrame();
+            Http2Stream stream = connection().stream(id);
+            if (exclusive && stream != null) {
+                request(stream).place.updateWeight(weight);
+            }
+        }
+
+        @Override
+        public void onUnknownFrame(
+                ChannelHandlerContext ctx, byte type, int id, Http2Flags flags, ByteBuf payload)
+                throws Http2Exception {
+            if (type == PRIORITY_UPDATE) {
+                countPriorityFrame();
+                onPriorityUpdateRead(id, payload);
+            }
+        }
+
+        private void onPriorityUpdateRead(int id, ByteBuf payload) throws Http2Exception {
+            if (payload.readableBytes() < Integer.BYTES) {
+                throw Http2Exception.connectionError(
+                        Http2Error.FRAME_SIZE_ERROR, "PRIORITY_UPDATE is too short");
+            }
+            int target = payload.readInt() & Integer.MAX_VALUE;
+            if (id != 0 || !connection().remote().isValidStreamId(target)) {
+                throw Http2Exception.connectionError(
+                        Http2Error.PROTOCOL_ERROR, "PRIORITY_UPDATE names an invalid stream");
+            }
+            String value = payload.toString(StandardCharsets.ISO_8859_1);
+            Priority priority = Priority.parse(Fields.of(Priority.HEADER, value));
+            Http2Stream stream = connection().stream(target);
+            if (stream != null) {
+                request(stream).place.update(priority);
+            } else if (target > connection().remote().lastStreamCreated()) {
+                earlyStream = target;
+                earlyPriority = priority;
+            }
+        }
+
+        private void countPriorityFrame() {
+            if (priorityFramesLeft > 0) {
+                priorityFramesLeft--;
+            } else {
+                floodLimit.count();
+            }
         }
 
         @Override
@@ -347,6 +423,9 @@ final class Http2Connection extends Http2ConnectionHandler {
             flush.schedule();
         } else {
             super.flush(ctx);
+            if (!channel.isWritable()) {
+                buffers.blocked(System.nanoTime());
+            }
         }
     }
 

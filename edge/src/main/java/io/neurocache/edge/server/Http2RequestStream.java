@@ -27,12 +27,11 @@ final class Http2RequestStream extends RequestStream {
     private static final int MAX_WINDOW_BYTES = 4 << 20;
 
     /**
-     * The number of queued bytes above which a stream becomes unwritable. It becomes writable again
-     * below {@link #LOW_WATER_BYTES}.
+     * The number of queued bytes above which a stream is unwritable. It exceeds the largest write,
+     * so that the next write is queued before the last one has been sent. A less urgent stream
+     * would use any gap between the two.
      */
-    private static final int HIGH_WATER_BYTES = 66 << 10;
-
-    private static final int LOW_WATER_BYTES = 32 << 10;
+    private static final int MAX_QUEUED_BYTES = 66 << 10;
 
     private final Http2Stream stream;
     private final ChannelHandlerContext ctx;
@@ -43,7 +42,7 @@ final class Http2RequestStream extends RequestStream {
     private boolean isFull;
 
     Http2RequestStream(Http2Stream stream, Http2Connection connection) {
-        super(connection.client, connection.floodLimit);
+        super(connection.client, connection.floodLimit, connection.order);
         this.stream = stream;
         this.connection = connection;
         this.ctx = connection.context();
@@ -53,6 +52,11 @@ final class Http2RequestStream extends RequestStream {
     @Override
     boolean isWritable() {
         return !isFull && !isClosed();
+    }
+
+    @Override
+    void prioritize(Priority priority) {
+        connection.scheduler.prioritize(stream, priority);
     }
 
     @Override
@@ -68,10 +72,13 @@ final class Http2RequestStream extends RequestStream {
 
     @Override
     void queued(int bytes) {
+        if (bytes < 0) {
+            connection.buffers.sent(-bytes);
+        }
         queuedBytes += bytes + Integer.signum(bytes) * Http2CodecUtil.FRAME_HEADER_LENGTH;
-        if (queuedBytes > HIGH_WATER_BYTES) {
+        if (queuedBytes > MAX_QUEUED_BYTES) {
             isFull = true;
-        } else if (isFull && queuedBytes < LOW_WATER_BYTES && !isClosed()) {
+        } else if (isFull && !isClosed()) {
             isFull = false;
             contain(this::writable);
         }

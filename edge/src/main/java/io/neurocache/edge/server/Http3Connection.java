@@ -16,6 +16,7 @@ import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamPriority;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
@@ -81,6 +82,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final ClientConnection client;
     private final FrequencyLimit floodLimit;
+    private final ResponseOrder order = new ResponseOrder();
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
     private final Http3Turns turns;
@@ -149,7 +151,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void opened(QuicStreamChannel stream) {
-        var request = new Http3RequestStream(client, floodLimit, stream, buffers, reading, turns);
+        var request =
+                new Http3RequestStream(client, floodLimit, order, stream, buffers, reading, turns);
         activeStreams.add(request);
         nextStreamId = Math.max(nextStreamId, stream.streamId() + STREAM_ID_STEP);
         stream.closeFuture()
@@ -179,6 +182,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         QuicStreamChannel control = Http3.getLocalControlStream(channel);
         if (control != null && !hasSentGoAway) {
             hasSentGoAway = true;
+            // By default, the QUIC library would send every prioritized response first.
+            var _ = control.updatePriority(new QuicStreamPriority(0, false));
             var _ = control.writeAndFlush(new DefaultHttp3GoAwayFrame(MAX_STREAM_ID));
         }
     }

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http3.Http3UnknownFrame;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamPriority;
 import io.netty.util.AsciiString;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MappedCopy;
@@ -72,11 +73,12 @@ final class Http3RequestStream extends RequestStream {
     Http3RequestStream(
             ClientConnection client,
             FrequencyLimit floodLimit,
+            ResponseOrder order,
             QuicStreamChannel channel,
             QuicBuffers buffers,
             ReadingTime reading,
             Http3Turns turns) {
-        super(client, floodLimit);
+        super(client, floodLimit, order);
         this.channel = channel;
         this.buffers = buffers;
         this.reading = reading;
@@ -108,6 +110,13 @@ final class Http3RequestStream extends RequestStream {
     @Override
     boolean isWritable() {
         return channel.isWritable() && buffers.mayWrite(channel);
+    }
+
+    @Override
+    void prioritize(Priority priority) {
+        var _ =
+                channel.updatePriority(
+                        new QuicStreamPriority(priority.urgency(), priority.isIncremental()));
     }
 
     @Override

@@ -63,6 +63,8 @@ abstract class RequestStream extends DeadlineCheck {
      */
     final FrequencyLimit floodLimit;
 
+    final ResponseOrder.Place place;
+
     private final long startNanos = System.nanoTime();
 
     private @Nullable StreamExchange exchange;
@@ -79,9 +81,10 @@ abstract class RequestStream extends DeadlineCheck {
     private boolean isMalformed;
     private boolean done;
 
-    RequestStream(ClientConnection client, FrequencyLimit floodLimit) {
+    RequestStream(ClientConnection client, FrequencyLimit floodLimit, ResponseOrder order) {
         this.client = client;
         this.floodLimit = floodLimit;
+        this.place = order.open(this::prioritize);
         this.share = client.share().openStream(this::evict);
     }
 
@@ -90,6 +93,9 @@ abstract class RequestStream extends DeadlineCheck {
      * called when the stream is ready again.
      */
     abstract boolean isWritable();
+
+    /** Passes the response's priority to the scheduler of the connection. */
+    abstract void prioritize(Priority priority);
 
     /**
      * Returns whether the stream is blocked only by the TCP socket rather than by flow control.
@@ -254,6 +260,9 @@ abstract class RequestStream extends DeadlineCheck {
             // client.
             client.share().moveTo(client.channel());
         }
+        if (!started.isRelayed()) {
+            place.start(valid.head().fields());
+        }
         handle(started);
     }
 
@@ -336,6 +345,7 @@ abstract class RequestStream extends DeadlineCheck {
         waiting = null;
         client.server().sweeper(client.channel().eventLoop()).remove(this);
         share.close();
+        place.close();
         if (exchange != null) {
             exchange.transportClosed("the client disconnected");
             if (exchange.isComplete()) {

@@ -132,11 +132,18 @@ final class StreamExchange extends BaseExchange {
 
     /**
      * Returns whether response data is pending and the client has read none of it within the write
-     * timeout.
+     * timeout, although no other response had to be sent first.
      */
     boolean stalled(long nowNanos) {
+        long sinceNanos = nowNanos - client.server().timeouts.stalledWrite().toNanos();
         return pendingBytes > 0
-                && nowNanos - progressNanos > client.server().timeouts.stalledWrite().toNanos();
+                && progressNanos - sinceNanos < 0
+                && !stream.place.mayBeWaitingForOthers(sinceNanos);
+    }
+
+    /** Returns whether a peer or a trusted proxy has sent the request on behalf of its client. */
+    boolean isRelayed() {
+        return source() == Outcome.TO_PEER || visitor().isProxied();
     }
 
     @Override
@@ -211,6 +218,9 @@ final class StreamExchange extends BaseExchange {
         pendingBytes -= bytes;
         share.release(memory);
         progressNanos = System.nanoTime();
+        if (isSuccess) {
+            stream.place.sent(bytes, progressNanos);
+        }
         if (!isSuccess && !ended()) {
             // A failed write means that the client has closed this stream.
             stream.close();

@@ -9,11 +9,15 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.Visitor;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -37,6 +41,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>{@code /lost}: loses its connection just before it starts a long body
  *   <li>anything else: HTTP version, method, authority and target
  * </ul>
+ *
+ * <p>Requests with {@code X-Together: N} wait until N of them have arrived on their connection.
  */
 public final class EchoHandler implements ExchangeHandler {
     final AtomicInteger handled = new AtomicInteger();
@@ -57,13 +63,39 @@ public final class EchoHandler implements ExchangeHandler {
     private final java.util.Queue<Exchange> held =
             new java.util.concurrent.ConcurrentLinkedQueue<>();
 
+    private final List<Exchange> together = new CopyOnWriteArrayList<>();
+
     /** Returns the connection of the oldest request that is waiting for {@link #release}. */
     Channel heldConnection() {
         return ((BaseExchange) held.element()).connection();
     }
 
+    /** Treats a client that sends the header {@code X-Proxy} as a trusted proxy. */
+    @Override
+    public Visitor identify(RequestHead request, Visitor connected) {
+        return request.fields().contains("X-Proxy")
+                ? new Visitor(
+                        InetAddress.ofLiteral("192.0.2.1"),
+                        List.of(connected.address()),
+                        connected.scheme(),
+                        connected.version())
+                : connected;
+    }
+
     @Override
     public void handle(Exchange exchange) {
+        String count = exchange.request().fields().first("X-Together");
+        if (count == null) {
+            respond(exchange);
+            return;
+        }
+        together.add(exchange);
+        if (together.size() == Integer.parseInt(count)) {
+            together.forEach(this::respond);
+        }
+    }
+
+    private void respond(Exchange exchange) {
         handled.incrementAndGet();
         unwritable.addAndGet(exchange.isWritable() ? 0 : 1);
         RequestHead request = exchange.request();

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -233,6 +234,33 @@ public final class Http3RawClient implements AutoCloseable {
             writeLast(stream, new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER)).sync();
         }
         return this;
+    }
+
+    /**
+     * Sends requests without bodies, and returns when all responses have ended.
+     *
+     * @param received gets the index of the request and the size of each part of a response's body
+     */
+    void sendTogether(List<String[]> sections, BiConsumer<Integer, Integer> received)
+            throws Exception {
+        List<Answer> responses = new ArrayList<>();
+        for (int i = 0; i < sections.size(); i++) {
+            int index = i;
+            responses.add(
+                    new Answer() {
+                        @Override
+                        protected void channelRead(
+                                ChannelHandlerContext ctx, Http3DataFrame frame) {
+                            received.accept(index, frame.content().readableBytes());
+                            frame.release();
+                        }
+                    });
+            QuicStreamChannel stream = open(QuicStreamType.BIDIRECTIONAL, responses.getLast());
+            var _ = writeLast(open(stream), frame(sections.get(i)));
+        }
+        for (Answer response : responses) {
+            response.text.get(TestTimeouts.SECONDS, TimeUnit.SECONDS);
+        }
     }
 
     /** Sends a GET request. Returns the body of the response, followed by its trailers. */
