@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Times transfers between two nodes over a long, lossy or narrow network path.
 
-All packets between the nodes, including those of Raft, pass through a TUN device, where this script
-delays and drops them. The path carries 200 Mbit/s in total, and its queue holds 20 ms of traffic.
+All packets between the nodes, including those of Raft, pass through a TUN device, where link.py
+delays and drops them. The responses of both nodes share 200 Mbit/s and a queue of 20 ms.
 Clients and the origin are next to the nodes. Every object is new, and is timed at the node that does
 not own it. The script fails if a body is wrong, or if a node bypasses its peer and asks the origin.
 
@@ -14,20 +14,13 @@ On Debian: apt install nginx iproute2 openssl ngtcp2-client
 """
 
 import argparse
-import collections
 import contextlib
-import fcntl
 import http.client
 import itertools
-import multiprocessing
 import os
-import random
 import re
-import select
-import socket
 import ssl
 import statistics
-import struct
 import subprocess
 import sys
 import tempfile
@@ -40,11 +33,10 @@ sys.dont_write_bytecode = True
 import cluster  # noqa: E402
 import sites  # noqa: E402
 from launcher import ROOT, form_cluster  # noqa: E402
+from link import FAR, Link, Shape  # noqa: E402
 from sites import ALL_CORES, ORIGIN_PORT, SIZES, URL_NUMBERS, Server  # noqa: E402
 
-NEAR, FAR = "10.1.0.1", "10.1.0.2"
-TUNSETIFF, TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
-BYTES_PER_SECOND, MAX_QUEUE_SECONDS = 25e6, 0.02
+MEGABITS, QUEUE_MS = 200, 20
 PORTS = itertools.count(8400)
 # The size of the objects, and the number of clients that request them at the same time.
 DOWNLOADS = [("1m", 1), ("1m", 8), ("10m", 1)]
@@ -56,45 +48,6 @@ PATHS = {
     "silently drops packets above 1,450": (1500, 1450, 1450),
     "starts to drop packets above 1,280": (1500, 1500, 1280),
 }
-
-
-class Link:
-    """A network path that leads back to this host: a packet sent to FAR arrives at NEAR, and seems to come from FAR."""
-
-    def __init__(self, cleanup, round_trip_ms, loss_percent, interface_mtu=1500):
-        self.delay_seconds, self.loss = round_trip_ms / 2000, loss_percent / 100
-        self.udp_mtu = multiprocessing.RawValue("i", 1500)
-        self.largest_udp = multiprocessing.RawValue("i", 0)
-        self.device = os.open("/dev/net/tun", os.O_RDWR)
-        cleanup.callback(os.close, self.device)
-        fcntl.ioctl(self.device, TUNSETIFF, struct.pack("16sH22x", b"far", TUN_WITHOUT_HEADER))
-        for command in f"address add {NEAR}/24 dev far", f"link set far up mtu {interface_mtu} txqueuelen 10000":
-            subprocess.run(["ip", *command.split()], check=True)
-        relay = multiprocessing.get_context("fork").Process(target=self.relay)
-        relay.start()
-        cleanup.callback(relay.join)
-        cleanup.callback(relay.kill)
-
-    def relay(self):
-        chance = random.Random(1)
-        in_flight = collections.deque()
-        busy_until = 0
-        while True:
-            while in_flight and in_flight[0][0] <= time.monotonic():
-                os.write(self.device, in_flight.popleft()[1])
-            timeout = max(0, in_flight[0][0] - time.monotonic()) if in_flight else None
-            if not select.select([self.device], [], [], timeout)[0]:
-                continue
-            packet = os.read(self.device, 2048)
-            udp_bytes = len(packet) if packet[9] == socket.IPPROTO_UDP else 0
-            now = time.monotonic()
-            is_lost = chance.random() < self.loss or busy_until - now > MAX_QUEUE_SECONDS
-            if packet[0] >> 4 == 4 and udp_bytes <= self.udp_mtu.value and not is_lost:
-                self.largest_udp.value = max(self.largest_udp.value, udp_bytes)
-                busy_until = max(busy_until, now) + len(packet) / BYTES_PER_SECOND
-                # Swapping the two addresses leaves all checksums valid.
-                reflected = packet[:12] + packet[16:20] + packet[12:16] + packet[20:]
-                in_flight.append((busy_until + self.delay_seconds, reflected))
 
 
 def start(cleanup, work, bin_directory, transport):
@@ -154,9 +107,9 @@ def compare_transports(options, work):
     for name in options.transports:
         transport, _, algorithm = name.partition(":")
         with contextlib.ExitStack() as running:
-            Link(running, options.round_trip, options.loss)
+            link = running.enter_context(Link(Shape(MEGABITS, options.round_trip, options.loss), QUEUE_MS))
             if algorithm:
-                subprocess.run(["ip", "route", "add", FAR, "dev", "far", "congctl", algorithm], check=True)
+                link.use_congestion_control(algorithm)
             nodes = start(running, work, options.bin, transport)
             transfers(nodes, "64k", 16, options.seconds / 2)  # Warm up the JVMs and open the connections.
             waits = [first * 1000 for first, _ in transfers(nodes, "4k", 4, options.seconds)]
@@ -181,7 +134,7 @@ def check_paths(options, work):
     sites.print_head("path", ["largest IP packet", "slowest 1 MiB from a peer, s", "1 MiB to a visitor, s"])
     for name, (interface, before, after) in PATHS.items():
         with contextlib.ExitStack() as running:
-            link = Link(running, 1, 0, interface)
+            link = running.enter_context(Link(Shape(MEGABITS, 1), QUEUE_MS, interface))
             link.udp_mtu.value = before
             nodes = start(running, work, options.bin, "http3")
             link.udp_mtu.value = after
