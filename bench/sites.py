@@ -223,10 +223,10 @@ def attach_agent(server):
                    check=True, stdout=subprocess.DEVNULL)
 
 
-def run_nginx(server, http, evicts=False):
+def run_nginx(server, http, evicts=False, program="nginx"):
     """Starts nginx. To evict objects, it needs a master process, which starts the cache manager."""
     home = server.home
-    built = output("nginx", "-V")
+    built = output(program, "-V")
     temporary = "".join(
         f"{kind}_temp_path {home}/{kind};"
         for kind in ("client_body", "proxy", "fastcgi", "scgi", "uwsgi")
@@ -240,7 +240,7 @@ def run_nginx(server, http, evicts=False):
             {temporary} keepalive_requests 1000000; open_file_cache max=1000; client_max_body_size 0;
             {http}
         }}""")
-    server.run("nginx", "-e", "stderr", "-p", home, "-c", config, port=server.port)
+    server.run(program, "-e", "stderr", "-p", home, "-c", config, port=server.port)
 
 
 def nginx_cache(server, size):
@@ -737,14 +737,14 @@ def run_isolated(benchmark, bin_directories=()):
         benchmark(cleanup)
 
 
-def parse_options(parser):
+def parse_options(parser, min_rounds=MIN_ROUNDS):
     """Adds the options that select the builds, parses the command line, and puts the servers on the PATH."""
     parser.add_argument("--bin", type=Path, default=ROOT / "bin",
                         help="the directory that contains neurod (default: this clone's bin)")
     parser.add_argument("--before", type=Path, metavar="BIN", help="the bin directory of another build to compare with")
     options = parser.parse_args()
-    if "rounds" in options and options.rounds < MIN_ROUNDS:
-        parser.error(f"--rounds must be at least {MIN_ROUNDS}")
+    if "rounds" in options and options.rounds < min_rounds:
+        parser.error(f"--rounds must be at least {min_rounds}")
     if len(CORES) < 2:
         sys.exit("this benchmark requires at least two CPU cores")
     os.environ["PATH"] += ":/usr/sbin"
