@@ -78,6 +78,14 @@ public interface BodyReader {
     }
 
     /**
+     * Returns whether the body may be worth compressing on the fly. Only a sliced body has to be
+     * asked, because its metadata does not show whether its slices compress.
+     */
+    default boolean mayCompress() {
+        return true;
+    }
+
+    /**
      * Sets the action to run whenever more bytes become available, and runs it once immediately.
      */
     void follow(Runnable onProgress);

@@ -145,6 +145,7 @@ class CompressionTest {
                                             "Sec-Fetch-Site",
                                             site),
                                     "Content-Encoding");
+            assertEquals(coding.isEmpty() ? "" : "gzip", codingFrom.apply("cross-site"));
             rig.passUntil(
                     () -> codingFrom.apply("same-origin").equals("br"), () -> "never compressed");
             assertEquals(coding, codingFrom.apply("cross-site"));
@@ -161,9 +162,10 @@ class CompressionTest {
                                         "Repr-Digest: sha-256=:AA==:"));
                 VirtualEdge rig = start(origin)) {
             HttpResponse<byte[]> first = get(rig, "/a.js", BROWSER);
-            assertEquals("", field(first, "Content-Encoding"));
+            assertEquals("gzip", field(first, "Content-Encoding"));
+            assertEquals("", field(first, "Repr-Digest"));
             assertEquals("Accept-Encoding", field(first, "Vary"));
-            assertEquals("\"v1\"", field(first, "ETag"));
+            assertEquals("W/\"v1~gzip\"", field(first, "ETag"));
 
             HttpResponse<byte[]> brotli = compressed(rig, "/a.js");
             assertEquals(SCRIPT, decoded(brotli));
@@ -296,7 +298,7 @@ class CompressionTest {
             int before = origin.requests().size();
 
             rig.send("POST", "/purge", "{\"keys\":[\"" + key + "\"]}");
-            assertEquals("", field(get(rig, "/", BROWSER), "Content-Encoding"));
+            assertEquals("gzip", field(get(rig, "/", BROWSER), "Content-Encoding"));
             assertEquals(before + 1, origin.requests().size());
         }
     }
@@ -322,9 +324,9 @@ class CompressionTest {
     void originReceivesItsOriginalEtags() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(answering(SCRIPT, "Content-Type: text/html"));
                 VirtualEdge rig = start(origin)) {
-            send(rig, "DELETE", "/", "If-Match", "\"v1~br\", \"v2~gzip\", \"a~b\"");
+            send(rig, "DELETE", "/", "If-Match", "\"v1~br\", W/\"v2~gzip\", W/\"a~b\"");
             Conversation.Request received = origin.requests().getFirst();
-            assertEquals("\"v1\", \"v2\", \"a~b\"", received.field("If-Match"));
+            assertEquals("\"v1\", \"v2\", W/\"a~b\"", received.field("If-Match"));
         }
     }
 

@@ -78,15 +78,11 @@ class LargeCompressionTest {
         return response.headers().firstValue(name).orElse("");
     }
 
-    private HttpResponse<byte[]> assertDownload(String coding) throws IOException {
+    private HttpResponse<byte[]> assertDownload() throws IOException {
         HttpResponse<byte[]> response = get(ACCEPT, "gzip, br");
-        assertEquals(coding, field(response, "Content-Encoding"));
+        assertEquals("gzip", field(response, "Content-Encoding"));
         assertEquals(ACCEPT, field(response, "Vary"));
-        byte[] body =
-                coding.isEmpty()
-                        ? response.body()
-                        : new GZIPInputStream(new ByteArrayInputStream(response.body()))
-                                .readAllBytes();
+        byte[] body = new GZIPInputStream(new ByteArrayInputStream(response.body())).readAllBytes();
         assertArrayEquals(FileOrigin.text(file.version, 0, (int) file.length), body);
         return response;
     }
@@ -102,12 +98,12 @@ class LargeCompressionTest {
     @Test
     void eachSliceIsCompressedOnceAndSurvivesRevalidation() throws IOException {
         start(SLICE);
-        assertEquals(LENGTH + "", field(assertDownload(""), "Content-Length"));
+        assertThat(assertDownload().body().length).isLessThan(LENGTH * 2 / 3);
         int requests = origin.requests().size();
 
-        assertThat(assertDownload("gzip").body().length).isLessThan(LENGTH * 2 / 3);
+        assertThat(assertDownload().body().length).isLessThan(LENGTH * 2 / 3);
         rig.pass(Duration.ofMinutes(2));
-        assertDownload("gzip");
+        assertDownload();
 
         assertEquals(4, compressions());
         assertEquals(requests + 1, origin.requests().size());
@@ -119,7 +115,7 @@ class LargeCompressionTest {
         cacheSlice(0);
         cacheSlice(2);
 
-        assertThat(assertDownload("gzip").body().length).isBetween(LENGTH * 2 / 3, LENGTH * 5 / 6);
+        assertThat(assertDownload().body().length).isLessThan(LENGTH * 2 / 3);
     }
 
     @Test
@@ -128,7 +124,7 @@ class LargeCompressionTest {
         cacheSlice(0);
         file.fields = file.fields.replace("max-age=60", "no-store");
 
-        assertDownload("gzip");
+        assertDownload();
     }
 
     @Test
@@ -138,8 +134,7 @@ class LargeCompressionTest {
         file.version = 2;
 
         assertThrows(IOException.class, () -> get(ACCEPT, "gzip"));
-        assertDownload("");
-        assertDownload("gzip");
+        assertDownload();
     }
 
     @Test
@@ -147,7 +142,7 @@ class LargeCompressionTest {
         String date = "Mon, 01 Jan 2024 00:00:00 GMT";
         addHeader("Last-Modified: " + date);
         start(SLICE);
-        assertDownload("");
+        assertDownload();
 
         byte[] rest = FileOrigin.text(1, 9, LENGTH - 9);
         assertArrayEquals(rest, get("Range", "bytes=9-", "If-Range", date).body());
@@ -159,8 +154,8 @@ class LargeCompressionTest {
     @Test
     void aResumedDownloadNeverMixesEncodings() throws IOException {
         start(SLICE);
-        String ofOriginal = field(assertDownload(""), "ETag");
-        String ofGzip = field(assertDownload("gzip"), "ETag");
+        String ofOriginal = field(get(), "ETag");
+        String ofGzip = field(assertDownload(), "ETag");
 
         assertArrayEquals(
                 FileOrigin.text(1, 9, LENGTH - 9),
@@ -178,7 +173,7 @@ class LargeCompressionTest {
     @ValueSource(strings = {"br", "gzip;q=0", "gzip;q=0.5, identity"})
     void otherClientsGetTheOriginal(String accepted) throws IOException {
         start(SLICE);
-        assertDownload("");
+        assertDownload();
 
         assertArrayEquals(FileOrigin.text(1, 0, LENGTH), get(ACCEPT, accepted).body());
     }
@@ -195,7 +190,7 @@ class LargeCompressionTest {
     @Test
     void aClientThatLeavesInTheMiddleOfACopyReleasesIt() throws IOException {
         start(SLICE);
-        assertDownload("");
+        assertDownload();
         rig.pass(Duration.ofMinutes(2));
         file.before = (_, with) -> with.pause(Duration.ofMillis(100));
 
@@ -211,7 +206,7 @@ class LargeCompressionTest {
     void slicesDoNotDelayPages() throws IOException {
         start(SLICE);
         rig.holdWorkers("edge-compress-large");
-        assertDownload("");
+        assertDownload();
         file.length = 5000;
         rig.get("/page");
         rig.settle();
@@ -226,12 +221,12 @@ class LargeCompressionTest {
         file.length = 1100 * 2048;
         start(2048);
         rig.holdWorkers("edge-compress-large");
-        assertDownload("");
+        assertDownload();
         rig.releaseWorkers();
         rig.settle();
         assertEquals(1024, compressions());
 
-        assertDownload("gzip");
+        assertDownload();
         assertEquals(1100, compressions());
     }
 
@@ -241,8 +236,8 @@ class LargeCompressionTest {
         file.length = 11 << 20;
         file.fields = "Cache-Control: max-age=60\r\n";
         start(file.length);
-        assertDownload("");
+        assertDownload();
 
-        assertThat(field(assertDownload("gzip"), "Content-Length")).isNotEmpty();
+        assertThat(field(assertDownload(), "Content-Length")).isNotEmpty();
     }
 }

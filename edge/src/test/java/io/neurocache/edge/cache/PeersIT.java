@@ -34,6 +34,7 @@ import io.neurocache.edge.testing.SharedCatalog;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -134,6 +136,7 @@ class PeersIT {
                         "Cache-Control: max-age=600, stale-if-error=600",
                         "Cache-Tag: " + tags.get(),
                         "Age: 7",
+                        "Content-Type: text/plain",
                         "Content-Length: " + body.length(),
                         "",
                         body));
@@ -160,6 +163,29 @@ class PeersIT {
             }
         }
         throw new AssertionError("no other node");
+    }
+
+    @Test
+    void visitorsGetGzipWhilePeersGetTheOriginal() throws Exception {
+        Rule rule = route(origin).with(RouteKey.COMPRESS, true);
+        rigs.forEach(rig -> rig.edge().activate(new Routes(List.of(rule))));
+        page.set("text ".repeat(1000));
+        for (int object = 0; object < 20; object++) {
+            String path = "/cache/site/" + object + ".txt";
+            HttpRequest request =
+                    HttpRequest.newBuilder(edge(1).uri(path))
+                            .header("Accept-Encoding", "gzip")
+                            .build();
+            var response =
+                    edge(1).client().send(request, HttpResponse.BodyHandlers.ofInputStream());
+            try (var body = new GZIPInputStream(response.body())) {
+                assertEquals(
+                        page.get(), new String(body.readAllBytes(), StandardCharsets.US_ASCII));
+            }
+            assertThat(edge(1).get(path).headers().allValues("Content-Length"))
+                    .containsExactly("5000");
+        }
+        assertThat(edge(1).edge().counters().peerFills.sum()).isPositive();
     }
 
     @Test

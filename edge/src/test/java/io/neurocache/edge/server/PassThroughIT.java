@@ -116,6 +116,7 @@ class PassThroughIT {
                     "Expect: 100-continue",
                     "Forwarded: for=a",
                     "If-Match: \"a~br\"",
+                    "If-None-Match: W/\"z~gzip\"",
                     "NeuroCache-Session: a",
                     "Proxy-Authorization: a",
                     "Remote-User: a",

@@ -130,7 +130,8 @@ class DirectorySiteTest {
         expire();
         assertThat(get("/a.css", "If-None-Match", tag)).isEqualTo("304 ");
         write("long.js", "code();".repeat(1000));
-        get("/long.js", "Accept-Encoding", "gzip");
+        assertThat(header("Content-Encoding", "/long.js", "Accept-Encoding", "gzip"))
+                .isEqualTo("gzip");
         expire();
         assertThat(header("Content-Encoding", "/long.js", "Accept-Encoding", "gzip"))
                 .isEqualTo("gzip");

@@ -194,6 +194,33 @@ class GenericPresetTest {
         assertThat(status("/p")).contains("hit");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "generic, " + COOKIE,
+        "generic, A: b",
+        "wordpress, Set-Cookie: pll_language=en",
+        "wordpress, A: b"
+    })
+    void everyVisitIsCompressed(String preset, String header) throws Exception {
+        String text =
+                "sites: [{ hosts: '*', origin: '%s', preset: %s }]"
+                        .formatted(origin.address(), preset);
+        Path file = folder.resolve("other.yaml");
+        Files.writeString(file, text);
+        rig.edge().activate(OriginsFile.read(file).routes());
+        String headers = FakeOrigin.lines(HTML, "ETag: \"1\"", header);
+        answer(200, headers, "<html>" + "text ".repeat(1000) + "</html>");
+
+        var first = rig.get("/p", "Accept-Encoding", "gzip").headers();
+        assertThat(first.allValues("Content-Encoding")).containsExactly("gzip");
+        String tag = first.firstValue("ETag").orElseThrow();
+        assertThat(tag).isEqualTo("W/\"1~gzip\"");
+        for (int visit = 0; visit < 3; visit++) {
+            assertThat(rig.get("/p", "Accept-Encoding", "gzip").headers().map())
+                    .containsEntry("Content-Encoding", List.of("gzip"));
+        }
+    }
+
     @Test
     void aFormIsFoundAtTheEndOfACompressedPage() throws IOException {
         var encoded = new ByteArrayOutputStream();

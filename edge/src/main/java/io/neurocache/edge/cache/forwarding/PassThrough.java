@@ -301,7 +301,10 @@ public final class PassThrough implements OriginListener {
             sent = sent.withFields(CompressionRules.ofDecoded(sent.fields()));
         } else if (bodyFollows && isCompressed(head, bodyLength)) {
             gzip = new GzipStream();
-            sent = sent.withFields(CompressionRules.ofPassing(sent.fields()));
+            sent = sent.withFields(CompressionRules.ofOnTheFly(sent.fields()));
+        } else if (head.status() == 304) {
+            Fields conditions = exchange.request().fields();
+            sent = sent.withFields(CompressionRules.ofNotModified(conditions, sent.fields()));
         }
         exchange.respond(sent, Unpooled.EMPTY_BUFFER, bodyFollows);
         if (ended && bodyLength != 0) {
@@ -331,7 +334,18 @@ public final class PassThrough implements OriginListener {
                 && CompressionRules.isCompressibleInPassing(fields, head, bodyLength)
                 && !fields.contains(PeerRequestInfo.NAME)
                 && (!CompressionRules.mayBeCrossSite(fields, exchange.visitor().scheme())
-                        || isAnonymous());
+                        || isAnonymous())
+                && (!CompressionRules.hasStrongTag(head.fields()) || isCacheable(head));
+    }
+
+    /**
+     * Returns whether a later request could get this response from the cache, where it would be
+     * compressed. Other responses keep a strong ETag, because WebDAV, S3 and registry clients check
+     * it against the content.
+     */
+    private boolean isCacheable(ResponseHead head) {
+        Storability.Reason why = request.judge(head, clock).notStored();
+        return isMiss() && (why == null || why == Storability.Reason.FIRST_VISIT);
     }
 
     /**

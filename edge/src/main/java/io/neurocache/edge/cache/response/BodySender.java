@@ -9,6 +9,7 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MappedCopy;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
+import io.neurocache.edge.store.compression.GzipBody;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -60,13 +61,16 @@ final class BodySender implements Exchange.Listener {
 
     private final Exchange exchange;
     private final OriginAllowance allowance;
-    private final BodyReader source;
-    private final List<BodyPart> parts;
     private final String after;
+
+    /** Whether the length of the body is unknown, so that it may not fit in the slab. */
+    private final boolean mayOverflow;
 
     private final Supplier<Fields> trailers;
 
     private final Runnable again = this::progress;
+    private BodyReader source;
+    private List<BodyPart> parts;
     private int part;
     private boolean beforeSent;
     private long sentOfPart;
@@ -75,9 +79,13 @@ final class BodySender implements Exchange.Listener {
     private @Nullable Future<?> pinTimer;
     private Pins.@Nullable Pin pin;
     private @Nullable DecodingWriter decoding;
+    private @Nullable GzipBody gzip;
+
+    /** Whether {@link #sendSome} returned false when it last ran in the client's turn. */
+    private boolean isStopped;
 
     /**
-     * Creates a sender. Call {@link #progress} to start sending.
+     * Creates a sender. Call {@link #start} to start sending.
      *
      * @param allowance the table that tracks wasted origin traffic, in which the client is credited
      *     for the bytes it receives
@@ -97,18 +105,32 @@ final class BodySender implements Exchange.Listener {
         this.source = source;
         this.parts = parts;
         this.after = after;
+        this.mayOverflow = !parts.isEmpty() && parts.getLast().length() == BodyPart.TO_THE_END;
 
         this.trailers = trailers;
     }
 
-    /** Makes the sender decode the body from gzip. Call this before {@link #progress}. */
+    /** Makes the sender decode the body from gzip. Call this before {@link #start}. */
     void decode() {
         decoding = new DecodingWriter(exchange);
     }
 
+    /** Makes the sender compress a whole body with gzip. Call this before {@link #start}. */
+    void compress() {
+        long length = mayOverflow ? -1 : parts.getFirst().length();
+        gzip = new GzipBody(source, length, exchange.eventLoop());
+        source = gzip;
+        parts = BodyPart.whole(BodyPart.TO_THE_END);
+    }
+
+    void start() {
+        exchange.setListener(this);
+        source.follow(again);
+    }
+
     /**
-     * Sends data until the body ends, no more bytes are available, or the exchange becomes
-     * unwritable.
+     * Sends data until the body ends, no more bytes are available, the exchange becomes unwritable,
+     * or compression has used up the client's turn.
      */
     void progress() {
         while (!finished
@@ -117,7 +139,9 @@ final class BodySender implements Exchange.Listener {
                 && (decoding == null || !decoding.hasBacklog())) {
             if (part == parts.size()) {
                 finish();
-            } else if (!sendSome(parts.get(part))) {
+            } else if (gzip != null && !hasTurn()) {
+                break;
+            } else if (!sendNext()) {
                 return;
             }
         }
@@ -126,10 +150,28 @@ final class BodySender implements Exchange.Listener {
         }
     }
 
+    /**
+     * Returns whether the client has time left on the event loop. If not, {@link #writable} is
+     * called in its next turn. The sender asks before each chunk, because a fill can wake many of
+     * one client's responses at once.
+     */
+    private boolean hasTurn() {
+        return exchange.spendTurn(() -> {});
+    }
+
+    /** Calls {@link #sendSome} for the current part, and charges any compression to the client. */
+    private boolean sendNext() {
+        if (gzip == null) {
+            return sendSome(parts.get(part));
+        }
+        var _ = exchange.spendTurn(() -> isStopped = !sendSome(parts.get(part)));
+        return !isStopped;
+    }
+
     private void pin() {
         Object client = exchange.visitor().client();
         pin = source.pin(client, () -> exchange.execute(() -> abort(Exchange.SPACE_RECLAIMED)));
-        if (parts.getLast().length() == BodyPart.TO_THE_END) {
+        if (mayOverflow) {
             // The result can be ignored because the exchange is aborted if it exceeds the memory
             // budget.
             var _ = exchange.hold(OVERFLOW_BYTES);
@@ -162,7 +204,7 @@ final class BodySender implements Exchange.Listener {
                 return abort(source.failure());
             }
             sentOfPart += bytes.readableBytes();
-            allowance.sent(exchange.visitor().address(), bytes.readableBytes());
+            credit(bytes.readableBytes());
 
             if (needsCopy(current, state, readable)) {
                 ByteBuf view = bytes;
@@ -186,6 +228,14 @@ final class BodySender implements Exchange.Listener {
             return abort(source.failure());
         }
         return readable > 0;
+    }
+
+    /**
+     * Credits the client with a chunk's size in the cache, because fetches are charged that way.
+     */
+    private void credit(int chunkBytes) {
+        long bytes = gzip == null ? chunkBytes : gzip.drainCachedBytes();
+        allowance.sent(exchange.visitor().address(), bytes);
     }
 
     /**

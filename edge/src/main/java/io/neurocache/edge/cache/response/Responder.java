@@ -26,11 +26,9 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.SelectedVariant;
-import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.store.compression.JoinedGzip;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -195,10 +193,14 @@ public final class Responder {
             }
             switch (preconditions(now)) {
                 case PROCEED -> sendContent(now);
-                case NOT_MODIFIED ->
-                        headOnly(304, Conditional.notModifiedFields(selected.head().fields()));
+                case NOT_MODIFIED -> notModified();
                 case PRECONDITION_FAILED -> empty(412);
             }
+        }
+
+        private void notModified() {
+            Fields stored = Conditional.notModifiedFields(selected.head().fields());
+            headOnly(304, CompressionRules.ofNotModified(exchange.request().fields(), stored));
         }
 
         private void sendContent(long now) {
@@ -247,38 +249,47 @@ public final class Responder {
         }
 
         private void whole() {
-            if (joinsSlices()) {
-                respondAfter(CompressionRules.ofJoined(selected.head().fields()), 200, true);
-                sendParts(
-                        new JoinedGzip(selected.body(), selected.length(), exchange.eventLoop()),
-                        BodyPart.whole(BodyPart.TO_THE_END),
-                        "");
+            if (isCompressedOnTheFly()) {
+                compressed();
                 return;
             }
             if (selected.length() >= 0 && !isDecoded && selected.head().status() != 204) {
                 fields.add("Content-Length", Long.toString(selected.length()));
             }
             if (respond(selected.head().status()) && !trySendImmediately()) {
-                boolean known = selected.length() >= 0;
-                sendParts(BodyPart.whole(known ? selected.length() : BodyPart.TO_THE_END), "");
+                sendParts(wholeBody(), "");
             }
         }
 
-        /**
-         * Returns whether to send the compressed copies of the response's slices. The first slice
-         * decides, so that a file that is new or does not compress keeps its length and entity tag.
-         */
-        private boolean joinsSlices() {
-            BodyReader first =
-                    selected.head().isPending()
-                                    && CompressedCopies.allowsGzip(
-                                            selected.head(), cacheRequest.head().fields())
-                            ? selected.body().openGzipCopy(0)
-                            : null;
-            if (first != null) {
-                first.release();
+        /** Returns whether the client should get gzip although no complete copy is stored yet. */
+        private boolean isCompressedOnTheFly() {
+            StoredHead head = selected.head();
+            if (!head.isPending()) {
+                return false;
             }
-            return first != null;
+            long length = selected.length();
+            return (length < 0 || length >= CompressionRules.MIN_BYTES)
+                    && cacheRequest.storePolicy().compresses()
+                    && CompressedCopies.allowsGzip(head, exchange.request().fields())
+                    && CompressionRules.allowsTransform(exchange.request().fields())
+                    && selected.body().mayCompress();
+        }
+
+        private void compressed() {
+            boolean bodyFollows = !exchange.request().method().equals("HEAD");
+            StoredHead head = selected.head();
+            respondAfter(CompressionRules.ofOnTheFly(head.fields()), head.status(), bodyFollows);
+            if (bodyFollows) {
+                BodySender sender = sender(wholeBody(), "");
+                sender.compress();
+                sender.start();
+            } else {
+                selected.release();
+            }
+        }
+
+        private List<BodyPart> wholeBody() {
+            return BodyPart.whole(selected.length() >= 0 ? selected.length() : BodyPart.TO_THE_END);
         }
 
         /**
@@ -393,17 +404,15 @@ public final class Responder {
         }
 
         private void sendParts(List<BodyPart> parts, String after) {
-            sendParts(selected.body(), parts, after);
-        }
-
-        private void sendParts(BodyReader body, List<BodyPart> parts, String after) {
-            BodySender sender = new BodySender(exchange, allowance, body, parts, after, trailers);
-
+            BodySender sender = sender(parts, after);
             if (isDecoded) {
                 sender.decode();
             }
-            exchange.setListener(sender);
-            body.follow(sender::progress);
+            sender.start();
+        }
+
+        private BodySender sender(List<BodyPart> parts, String after) {
+            return new BodySender(exchange, allowance, selected.body(), parts, after, trailers);
         }
     }
 }

@@ -29,6 +29,7 @@ import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
@@ -602,6 +603,18 @@ public final class SlicedBody implements BodyReader {
         return first == null || first.response == null
                 ? null
                 : first.response.body().openGzipCopy(position - first.slice.first());
+    }
+
+    /**
+     * Lets the first slice decide, so that a file that does not compress keeps its length and
+     * entity tag. The result is false for a HEAD request, which loads no slice.
+     */
+    @Override
+    public boolean mayCompress() {
+        SliceLookup first = held.peekFirst();
+        return first != null
+                && first.response != null
+                && !first.response.head().copies().equals(CompressedCopies.NONE);
     }
 
     @Override

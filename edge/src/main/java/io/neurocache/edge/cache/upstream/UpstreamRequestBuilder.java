@@ -193,11 +193,7 @@ public final class UpstreamRequestBuilder {
     public RequestHead forwarded(ClientRequest client, Trust trust, Fields identity) {
         RequestHead request = client.head();
         Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client), trust);
-        String required = fields.combined("If-Match");
-        if (required != null && !CompressionRules.ofOrigin(required).equals(required)) {
-            fields =
-                    fields.toBuilder().set("If-Match", CompressionRules.ofOrigin(required)).build();
-        }
+        fields = CompressionRules.toOrigin(fields);
         boolean isSigned = Signatures.isSigned(request);
         if (!isSigned && fields.contains("Expect")) {
             fields = fields.toBuilder().remove("Expect").build();

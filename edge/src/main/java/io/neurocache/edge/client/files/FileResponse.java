@@ -78,9 +78,8 @@ record FileResponse(ResponseHead head, long offset, long length) {
 
     /** Weakens the entity tag if that lets the node compress a file that it does not store. */
     private static ResponseHead compressible(RequestHead request, ResponseHead whole, long size) {
-        ResponseHead weak = whole.withFields(CompressionRules.withWeakTag(whole.fields()));
-        return CompressionRules.isCompressibleInPassing(request.fields(), weak, size)
-                ? weak
+        return CompressionRules.isCompressibleInPassing(request.fields(), whole, size)
+                ? whole.withFields(CompressionRules.withWeakTag(whole.fields()))
                 : whole;
     }
 

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A compressed copy is a different representation of the resource, so it needs its own strong
  * entity tag. That tag is formed by appending the content coding to the origin's tag, as in {@code
- * "abc~br"}.
+ * "abc~br"}. A response that is compressed on the fly gets the weak tag {@code W/"abc~gzip"},
+ * because its bytes depend on how the body arrived. The suffix shows that the origin's tag was
+ * strong.
  */
 public final class CompressionRules {
     /**
@@ -68,6 +70,11 @@ public final class CompressionRules {
     private static final Pattern ARCHIVE =
             Pattern.compile("(?i)application/(x-)?(gzip|g?tar|tgz|compressed)");
 
+    private static final String GZIP_SUFFIX = "~gzip\"";
+
+    /** Matches the tag of a response that was compressed on the fly. */
+    private static final Pattern ON_THE_FLY_TAG = Pattern.compile("W/(\"[^\"]*)" + GZIP_SUFFIX);
+
     private static final Pattern SUFFIX = Pattern.compile("~(br|gzip|dcb-[0-9a-f]{16})\"");
 
     private CompressionRules() {}
@@ -82,7 +89,12 @@ public final class CompressionRules {
         return (head.status() == 200 || head.status() == 404)
                 && !fields.contains("Content-Encoding")
                 && isCompressible(fields.first("Content-Type"))
-                && !Tokens.has(fields, "Cache-Control", "no-transform");
+                && allowsTransform(fields);
+    }
+
+    /** Returns whether the headers of a request or response lack {@code no-transform}. */
+    public static boolean allowsTransform(Fields fields) {
+        return !Tokens.has(fields, "Cache-Control", "no-transform");
     }
 
     private static boolean isCompressible(@Nullable String contentType) {
@@ -101,23 +113,20 @@ public final class CompressionRules {
     }
 
     /**
-     * Returns whether a pass-through response may be compressed on the fly. Responses with a strong
-     * ETag or a digest are excluded, because WebDAV, S3 and registry clients check those values
-     * against the content. Event streams are also excluded, because their messages are too short to
-     * benefit.
+     * Returns whether a pass-through response may be compressed on the fly. Responses with a digest
+     * are excluded, because S3 and registry clients check it against the content. Event streams are
+     * also excluded, because their messages are too short to benefit.
      *
      * @param length the length of the body in bytes, or -1 if it is unknown
      */
     public static boolean isCompressibleInPassing(Fields request, ResponseHead head, long length) {
         Fields fields = head.fields();
-        String tag = fields.first("ETag");
-        return (tag == null || EntityTags.isWeak(tag))
-                && (length < 0 || isWorthwhile(length))
+        return (length < 0 || isWorthwhile(length))
                 && isCompressible(head)
                 && !Storability.isStream(fields)
                 && INTEGRITY_HEADERS.stream().noneMatch(fields::contains)
                 && AcceptEncoding.weight(request, ContentCoding.GZIP.token()) > 0
-                && !Tokens.has(request, "Cache-Control", "no-transform");
+                && allowsTransform(request);
     }
 
     /**
@@ -136,28 +145,39 @@ public final class CompressionRules {
                 : !site.equals("same-origin") && !site.equals("none");
     }
 
-    /** Returns the headers for a pass-through response that is compressed with gzip on the fly. */
-    public static Fields ofPassing(Fields fields) {
-        return ofCopy(withVary(fields, ACCEPT_ENCODING), ContentCoding.GZIP, DictionaryRules.NONE)
-                .toBuilder()
+    /** Returns the headers for a response that is compressed with gzip on the fly. */
+    public static Fields ofOnTheFly(Fields fields) {
+        Fields varying = withVary(fields, ACCEPT_ENCODING);
+        return withWeakTag(ofCopy(varying, ContentCoding.GZIP, DictionaryRules.NONE)).toBuilder()
                 .remove("Content-Length")
                 .build();
     }
 
     /**
-     * Returns the headers for a gzip response that is joined from slices. Its entity tag is weak,
-     * because its bytes depend on which slices have been compressed so far.
+     * Returns the headers of a 304 for the given request. A client whose response was compressed on
+     * the fly gets its weak tag back, because it could use a strong tag to request a range of other
+     * bytes than it has.
      */
-    public static Fields ofJoined(Fields original) {
-        return ofPassing(withWeakTag(original));
+    public static Fields ofNotModified(Fields request, Fields response) {
+        String tag = response.first("ETag");
+        return tag != null
+                        && EntityTags.anyMatch(
+                                request, "If-None-Match", tag, CompressionRules::isOnTheFlyTag)
+                ? Conditional.notModifiedFields(ofOnTheFly(response))
+                : response;
+    }
+
+    /** Returns whether a response has an entity tag that identifies its exact bytes. */
+    public static boolean hasStrongTag(Fields fields) {
+        String tag = fields.first("ETag");
+        return tag != null && !EntityTags.isWeak(tag);
     }
 
     /** Returns the same headers with a weak entity tag in place of a strong one. */
     public static Fields withWeakTag(Fields fields) {
-        String tag = fields.first("ETag");
-        return tag == null || EntityTags.isWeak(tag)
-                ? fields
-                : fields.toBuilder().set("ETag", "W/" + tag).build();
+        return hasStrongTag(fields)
+                ? fields.toBuilder().set("ETag", "W/" + fields.first("ETag")).build()
+                : fields;
     }
 
     /** Returns whether a body length is between {@link #MIN_BYTES} and {@link #MAX_BYTES}. */
@@ -249,12 +269,23 @@ public final class CompressionRules {
     }
 
     /**
-     * Removes the compression suffixes from a list of entity tags so that the origin recognizes the
-     * tags. Otherwise, a write whose {@code If-Match} tag came from a compressed response would
-     * always fail.
+     * Restores the origin's entity tags in the headers of a request that is forwarded. Otherwise, a
+     * write whose {@code If-Match} tag came from a compressed response would always fail, and a
+     * response that was compressed on the fly would never be confirmed with a 304.
      */
-    public static String ofOrigin(String tags) {
-        return tags.indexOf('~') < 0 ? tags : SUFFIX.matcher(tags).replaceAll("\"");
+    public static Fields toOrigin(Fields request) {
+        Fields restored = replace(request, "If-None-Match", ON_THE_FLY_TAG, "$1\"");
+        restored = replace(restored, "If-Match", ON_THE_FLY_TAG, "$1\"");
+        return replace(restored, "If-Match", SUFFIX, "\"");
+    }
+
+    private static Fields replace(Fields request, String name, Pattern part, String replacement) {
+        String tags = request.combined(name);
+        if (tags == null || tags.indexOf('~') < 0) {
+            return request;
+        }
+        String replaced = part.matcher(tags).replaceAll(replacement);
+        return replaced.equals(tags) ? request : request.toBuilder().set(name, replaced).build();
     }
 
     /**
@@ -285,6 +316,18 @@ public final class CompressionRules {
     public static boolean isKnown(Fields request, Fields response) {
         String tag = response.first("ETag");
         return tag != null
-                && EntityTags.anyMatch(request, "If-None-Match", tag, EntityTags::weakMatch);
+                && EntityTags.anyMatch(request, "If-None-Match", tag, CompressionRules::validates);
+    }
+
+    /**
+     * Returns whether a tag from {@code If-None-Match} stands for a response with the given tag.
+     */
+    static boolean validates(String listed, String tag) {
+        return EntityTags.weakMatch(listed, tag) || isOnTheFlyTag(listed, tag);
+    }
+
+    private static boolean isOnTheFlyTag(String listed, String tag) {
+        return listed.endsWith(GZIP_SUFFIX)
+                && listed.equals("W/" + tagOfCopy(tag, ContentCoding.GZIP, DictionaryRules.NONE));
     }
 }

@@ -77,7 +77,7 @@ public final class Conditional {
             return Outcome.PRECONDITION_FAILED;
         }
         if (fields.contains(IF_NONE_MATCH)) {
-            if (!matches(fields, IF_NONE_MATCH, selected, EntityTags::weakMatch)) {
+            if (!matches(fields, IF_NONE_MATCH, selected, CompressionRules::validates)) {
                 return Outcome.PROCEED;
             }
             return request.isRead() ? Outcome.NOT_MODIFIED : Outcome.PRECONDITION_FAILED;

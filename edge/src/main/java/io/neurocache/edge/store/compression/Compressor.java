@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * so only a few buffers are on the heap at any time.
  *
  * <p>Slices and large bodies have a thread and a queue of their own, so that they never delay the
- * compression of pages. They get only a gzip copy, which {@link JoinedGzip} can join with others.
+ * compression of pages. They get only a gzip copy, which {@link GzipBody} can join with others.
  *
  * <p>This class is thread-safe.
  */

@@ -9,10 +9,10 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * Compresses a pass-through response body with gzip as it is streamed (RFC 1952). Each chunk is
- * compressed independently and flushed, so the client can decode it immediately. Because no
- * compression state is kept between chunks, all streams on a thread share one deflater, and an idle
- * response holds no compression buffers.
+ * Compresses a response body with gzip as it is streamed (RFC 1952). Each chunk is compressed
+ * independently and flushed, so the client can decode it immediately. Because no compression state
+ * is kept between chunks, all streams on a thread share one deflater, and an idle response holds no
+ * compression buffers.
  *
  * <p>Instances are confined to one thread.
  */
@@ -33,8 +33,10 @@ public final class GzipStream {
                 }
             };
 
-    private final CRC32 checksum = new CRC32();
     private boolean isStarted;
+
+    /** The CRC-32 of the uncompressed data. */
+    private int checksum;
 
     /** The uncompressed length modulo 2³², as required for the gzip trailer. */
     private int length;
@@ -47,8 +49,9 @@ public final class GzipStream {
         ByteBuf output = buffer(part.readableBytes() / 4);
         byte[] input = ByteBufUtil.getBytes(part);
         part.release();
-        length += input.length;
-        checksum.update(input);
+        var crc = new CRC32();
+        crc.update(input);
+        include((int) crc.getValue(), input.length);
         Deflater deflater = DEFLATER.get();
         deflater.setInput(input);
         do {
@@ -61,10 +64,20 @@ public final class GzipStream {
     }
 
     /**
+     * Accounts for the next part of the body, which the caller has sent in compressed form. If it
+     * is the first part, the caller must have sent the gzip header too.
+     */
+    void include(int partChecksum, int partBytes) {
+        isStarted = true;
+        checksum = GzipFormat.joinChecksums(checksum, partChecksum, partBytes);
+        length += partBytes;
+    }
+
+    /**
      * Returns the final block and the gzip trailer. The caller must release the returned buffer.
      */
     public ByteBuf end() {
-        return buffer(0).writeBytes(GzipFormat.end((int) checksum.getValue(), length));
+        return buffer(0).writeBytes(GzipFormat.end(checksum, length));
     }
 
     private ByteBuf buffer(int bytes) {

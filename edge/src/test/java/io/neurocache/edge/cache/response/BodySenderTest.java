@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.response.BodySender.BodyPart;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.store.BodyReader;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -16,10 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a sender leaves its source alone once a write has closed the exchange. */
+/** Checks when a sender stops reading from its source. */
 class BodySenderTest {
     private final List<String> events = new ArrayList<>();
     private BodySender sender;
+    private int chunksLeftInTurn;
+    private boolean isWritable = true;
 
     @Test
     void nothingIsReadAfterADelimiterClosesTheExchange() {
@@ -33,6 +38,69 @@ class BodySenderTest {
         send(List.of());
 
         assertThat(events).containsExactly("--last--", "release");
+    }
+
+    @Test
+    void compressionWaitsForTheClientsTurnAndForItsConnection() {
+        var loop = new EmbeddedChannel().eventLoop();
+        Exchange exchange =
+                fake(
+                        Exchange.class,
+                        (_, method, arguments) ->
+                                switch (method.getName()) {
+                                    case "isWritable" -> isWritable;
+                                    case "eventLoop" -> loop;
+                                    case "visitor" -> Visitor.none("https");
+                                    case "writeBody" -> ((ByteBuf) arguments[0]).release();
+                                    case "spendTurn" -> {
+                                        int before = events.size();
+                                        ((Runnable) arguments[0]).run();
+                                        chunksLeftInTurn -= events.size() - before;
+                                        yield chunksLeftInTurn > 0;
+                                    }
+                                    default -> null;
+                                });
+        var allowance = new OriginAllowance(fake(EdgeClock.class, (_, _, _) -> 0L));
+        sender =
+                new BodySender(
+                        exchange,
+                        allowance,
+                        zeros(),
+                        BodyPart.whole(1 << 20),
+                        "",
+                        () -> Fields.EMPTY);
+        sender.compress();
+
+        sender.progress();
+        assertThat(events).isEmpty();
+
+        chunksLeftInTurn = 2;
+        sender.writable();
+        sender.progress();
+        assertThat(events).containsExactly("read", "read");
+
+        chunksLeftInTurn = 2;
+        isWritable = false;
+        sender.progress();
+        assertThat(events).hasSize(2);
+        sender.closed(false);
+    }
+
+    /** Returns a body of 1 MiB that records each read. */
+    private BodyReader zeros() {
+        return fake(
+                BodyReader.class,
+                (_, method, arguments) ->
+                        switch (method.getName()) {
+                            case "available" -> 1L << 20;
+                            case "state" -> BodyReader.State.COMPLETE;
+                            case "isLoading" -> false;
+                            case "read" -> {
+                                events.add("read");
+                                yield Unpooled.wrappedBuffer(new byte[(int) arguments[1]]);
+                            }
+                            default -> null;
+                        });
     }
 
     /** Sends the parts to an exchange that closes during its first write. */

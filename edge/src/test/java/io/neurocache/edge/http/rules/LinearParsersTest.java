@@ -88,7 +88,7 @@ class LinearParsersTest {
                                 "If-None-Match",
                                 "\"b\"",
                                 EntityTags::weakMatch));
-        parsers.put("If-Match", CompressionRules::ofOrigin);
+        parsers.put("If-Match", text -> CompressionRules.toOrigin(Fields.of("If-Match", text)));
         parsers.put(
                 "Cache-Tag",
                 text -> CacheTag.of(Fields.of("Cache-Tag", text, "Surrogate-Key", text)));

@@ -9,45 +9,47 @@ import io.neurocache.edge.model.exchange.MappedCopy;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
 import java.util.OptionalInt;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents a sliced body as one gzip stream, without compressing anything. A slice that has a gzip
- * copy contributes the blocks of that copy. All other bytes are wrapped in non-compressed blocks
- * (RFC 1951 §3.2.4). The copies cannot simply be sent one after another, because some browsers stop
- * decoding after the first.
+ * Presents an uncompressed body as one gzip stream. A slice that has a gzip copy contributes the
+ * blocks of that copy, and a {@link GzipStream} compresses all other bytes as soon as they are
+ * available. The copies cannot simply be sent one after another, because some browsers stop
+ * decoding after the first. If the source breaks, the stream gets no gzip trailer.
  *
- * <p>The stream must be read in order. An instance buffers one chunk, and is confined to one event
- * loop.
+ * <p>The stream must be read in order, and each call of {@link #seek} compresses at most one chunk.
+ * An instance buffers only that chunk, and is confined to one event loop.
  */
-public final class JoinedGzip implements BodyReader {
-    private static final int BLOCK_HEADER_BYTES = 5;
-    private static final int MAX_READ_BYTES = (32 << 10) - BLOCK_HEADER_BYTES;
+public final class GzipBody implements BodyReader {
+    /** The input for one chunk. Its output fits in 32 KiB even if the data does not compress. */
+    private static final int MAX_READ_BYTES = (32 << 10) - 64;
 
     private final BodyReader source;
     private final long sourceLength;
     private final EventLoop loop;
+    private final GzipStream stream = new GzipStream();
 
     /** Collects the end of the current copy, which may take more than one read. */
     private final ByteBuf copyEnd = Unpooled.wrappedBuffer(new byte[GzipFormat.END_BYTES]).clear();
 
-    private ByteBuf chunk = Unpooled.wrappedBuffer(GzipFormat.header());
-    private long available = GzipFormat.HEADER_BYTES;
+    private ByteBuf chunk = Unpooled.EMPTY_BUFFER;
+    private long available;
     private State state = State.GROWING;
     private Runnable onProgress = () -> {};
     private long sourcePosition;
-
-    /** The CRC-32 of the source up to {@link #sourcePosition}. */
-    private int checksum;
+    private long cachedBytes;
 
     private @Nullable BodyReader copy;
     private long copyPosition;
 
-    /** Takes ownership of an uncompressed body that has the given length in bytes. */
-    public JoinedGzip(BodyReader source, long sourceLength, EventLoop loop) {
+    /**
+     * Takes ownership of an uncompressed body.
+     *
+     * @param sourceLength the length of that body in bytes, or -1 if it is unknown
+     */
+    public GzipBody(BodyReader source, long sourceLength, EventLoop loop) {
         this.source = source;
-        this.sourceLength = sourceLength;
+        this.sourceLength = sourceLength < 0 ? Long.MAX_VALUE : sourceLength;
         this.loop = loop;
     }
 
@@ -60,8 +62,7 @@ public final class JoinedGzip implements BodyReader {
             } else if (sourcePosition < sourceLength) {
                 hasAdvanced = advanceInSource();
             } else {
-                offer(Unpooled.wrappedBuffer(GzipFormat.end(checksum, sourceLength)));
-                state = State.COMPLETE;
+                end();
             }
         }
     }
@@ -69,26 +70,27 @@ public final class JoinedGzip implements BodyReader {
     private boolean advanceInSource() {
         source.seek(sourcePosition, sourceLength);
         // Read the state before the length, so that the last bytes before a failure are not missed.
-        boolean isBroken = source.state() == State.BROKEN;
+        State ofSource = source.state();
         long readable = source.available() - sourcePosition;
         if (readable <= 0) {
-            state = isBroken ? State.BROKEN : state;
+            if (ofSource == State.COMPLETE) {
+                end();
+            }
+            state = ofSource;
             return false;
         }
         copy = source.openGzipCopy(sourcePosition);
         if (copy != null) {
-            copyPosition = GzipFormat.HEADER_BYTES;
+            // The header of the first slice's copy starts the whole stream.
+            copyPosition = sourcePosition == 0 ? 0 : GzipFormat.HEADER_BYTES;
             return true;
         }
-        ByteBuf block = take(source, sourcePosition, readable);
-        if (block == null) {
+        ByteBuf bytes = take(source, sourcePosition, readable);
+        if (bytes == null) {
             return false;
         }
-        int length = block.readableBytes();
-        var crc = new CRC32();
-        crc.update(block.nioBuffer());
-        passed((int) crc.getValue(), length);
-        offer(block.readerIndex(0).setShortLE(1, length).setShortLE(3, ~length));
+        sourcePosition += bytes.readableBytes();
+        offer(stream.compress(bytes));
         return true;
     }
 
@@ -107,7 +109,10 @@ public final class JoinedGzip implements BodyReader {
         copyEnd.writeBytes(bytes);
         bytes.release();
         if (!copyEnd.isWritable()) {
-            passed(copyEnd.skipBytes(Short.BYTES).readIntLE(), copyEnd.readIntLE());
+            int checksum = copyEnd.skipBytes(Short.BYTES).readIntLE();
+            int sliceBytes = copyEnd.readIntLE();
+            stream.include(checksum, sliceBytes);
+            sourcePosition += sliceBytes;
             copyEnd.clear();
             copy = null;
             current.release();
@@ -115,36 +120,39 @@ public final class JoinedGzip implements BodyReader {
         return true;
     }
 
-    /**
-     * Copies bytes out of the cache into a buffer that has room for a block header before them.
-     * Returns null if the bytes are still on disk or are corrupt.
-     */
+    /** Copies bytes out of the cache. Returns null if they are still on disk or are corrupt. */
     private @Nullable ByteBuf take(BodyReader from, long position, long maxBytes) {
         if (from.isLoading(position, loop, onProgress)) {
             return null;
         }
         ByteBuf view = from.read(position, (int) Math.min(maxBytes, MAX_READ_BYTES));
         if (view != null) {
-            ByteBuf bytes =
-                    ByteBufAllocator.DEFAULT.ioBuffer(BLOCK_HEADER_BYTES + view.readableBytes());
-            if (MappedCopy.move(view, bytes.writeZero(BLOCK_HEADER_BYTES))) {
-                return bytes.skipBytes(BLOCK_HEADER_BYTES);
+            ByteBuf bytes = ByteBufAllocator.DEFAULT.ioBuffer(view.readableBytes());
+            if (MappedCopy.move(view, bytes)) {
+                cachedBytes += bytes.readableBytes();
+                return bytes;
             }
         }
         state = State.BROKEN;
         return null;
     }
 
-    /** Moves past a piece of the source that has the given CRC-32. */
-    private void passed(int pieceChecksum, int pieceBytes) {
-        checksum = GzipFormat.joinChecksums(checksum, pieceChecksum, pieceBytes);
-        sourcePosition += pieceBytes;
+    private void end() {
+        offer(stream.end());
+        state = State.COMPLETE;
     }
 
     private void offer(ByteBuf next) {
         chunk.release();
         chunk = next;
         available += next.readableBytes();
+    }
+
+    /** Returns the number of bytes that have been read from the cache since the last call. */
+    public long drainCachedBytes() {
+        long bytes = cachedBytes;
+        cachedBytes = 0;
+        return bytes;
     }
 
     @Override
@@ -171,7 +179,7 @@ public final class JoinedGzip implements BodyReader {
     public ByteBuf read(long position, int maxBytes) {
         Check.argument(
                 position == available - chunk.readableBytes(),
-                "a joined stream must be read in order");
+                "a gzip stream must be read in order");
         ByteBuf bytes = chunk.readRetainedSlice(Math.min(maxBytes, chunk.readableBytes()));
         if (!chunk.isReadable()) {
             // Release the chunk now, because the next one may have to wait for the origin.
