@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * the client actually requests.
  *
  * <p>A client can still waste a socket buffer's worth of traffic by starting a large download and
- * abandoning it. A client that has exceeded its allowance may abandon 32 downloads in a burst, and
+ * abandoning it. A client that has exceeded its allowance may abandon 256 downloads in a burst, and
  * one every two seconds after that. Beyond this rate, its origin requests are {@linkplain
  * #delayNanos delayed}.
  *
@@ -40,13 +40,18 @@ public final class OriginAllowance {
     private static final long NANOS_PER_BYTE = 1_000_000_000L / (128 << 10);
 
     private static final long NANOS_PER_ABANDONED = 2_000_000_000L;
-    private static final int ABANDONED_BURST = 32;
+
+    /**
+     * A browser abandons one or two requests for each video whose metadata it preloads, so this is
+     * enough for a page with a hundred videos.
+     */
+    private static final int ABANDONED_BURST = 256;
 
     /**
      * The cap on the penalty for abandoned downloads. It limits how long a client, and any other
      * client in the same slot, is delayed after the abuse stops.
      */
-    private static final long MAX_ABANDONED_NANOS = 2 * ABANDONED_BURST * NANOS_PER_ABANDONED;
+    private static final long MAX_ABANDONED_NANOS = (ABANDONED_BURST + 32) * NANOS_PER_ABANDONED;
 
     /** The number of bytes that a client must read for a download not to count as abandoned. */
     private static final long WORTHWHILE_BYTES = 4 << 20;

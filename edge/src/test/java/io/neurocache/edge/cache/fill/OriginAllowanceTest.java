@@ -198,10 +198,10 @@ class OriginAllowanceTest {
         assertRange(0, (int) SLICE, "192.0.2.1");
         exceedTheAllowance();
         int before = origin.requests().size();
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 300; i++) {
             beginStalled(first).disconnect();
         }
-        assertEquals(33, origin.requests().size() - before);
+        assertEquals(257, origin.requests().size() - before);
 
         Instant start = rig.now();
         assertRange(300 * SLICE, 10, "192.0.2.1");
@@ -212,6 +212,7 @@ class OriginAllowanceTest {
     void massAbortsTemporarilyLimitAClientToHits() throws IOException {
         assertRange(0, 1, "192.0.2.1");
         exceedTheAllowance();
+        IntStream.range(0, 224).forEach(_ -> beginStalled(100 * SLICE).disconnect());
         IntStream.range(0, 50)
                 .mapToObj(_ -> beginStalled(100 * SLICE))
                 .toList()
@@ -222,6 +223,29 @@ class OriginAllowanceTest {
         assertRange(300 * SLICE, 1, "192.0.2.2");
         rig.pass(Duration.ofSeconds(40));
         assertRange(301 * SLICE, 1, "192.0.2.1");
+    }
+
+    @Test
+    void aPageThatPreloadsManyVideosStaysCheapAndIsNotThrottled() throws IOException {
+        file.length = 40 * MIB;
+        file.beforeBody = (_, with) -> with.pause(Duration.ofSeconds(1));
+        for (int video = 0; video < 100; video++) {
+            // Firefox returns to the start after it has read an index at the end of the file.
+            for (String range : List.of("bytes=0-", "bytes=196608-")) {
+                Call call = rig.begin("GET", "/" + video, "", "Range", range);
+                rig.pass(Duration.ofMillis(2));
+                call.disconnect();
+            }
+        }
+        rig.pass(Duration.ofSeconds(2));
+        // The allowance admits two whole videos, and the other requests end with their clients.
+        assertOriginSentLessThan(2 * 40 + 20);
+
+        file.beforeBody = (_, _) -> {};
+        file.length = 1;
+        Instant start = rig.now();
+        assertEquals(200, rig.get("/next").statusCode());
+        assertThat(Duration.between(start, rig.now())).isLessThan(Duration.ofSeconds(1));
     }
 
     @Test
