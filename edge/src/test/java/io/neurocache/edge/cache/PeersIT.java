@@ -61,6 +61,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests nodes that fetch objects from each other. */
 @Tag("long")
@@ -281,20 +282,19 @@ class PeersIT {
                 .hasSizeBetween(1, 1 + (int) failedCalls);
     }
 
-    @Test
-    void theOwnerSlicesAFileForAPeersOpenRange() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"bytes=0-", "bytes=0-9437183"})
+    void edgesShareOneRequestForAVideo(String range) throws Exception {
         for (int member = 1; member <= EDGES; member++) {
             HttpRequest request =
                     HttpRequest.newBuilder(edge(member).uri("/cache/site/film.mp4"))
-                            .header("Range", "bytes=0-")
+                            .header("Range", range)
                             .build();
             edge(member).client().send(request, HttpResponse.BodyHandlers.discarding());
         }
 
         long failedCalls = rigs.stream().mapToLong(PeersIT::failedPeerCalls).sum();
-        assertThat(origin.requests())
-                .filteredOn(request -> request.field("Range") == null)
-                .hasSizeBetween(1, 1 + (int) failedCalls);
+        assertThat(origin.requests()).hasSizeBetween(1, 1 + (int) failedCalls);
     }
 
     private void assertFilm(int member, int version, int first) throws Exception {

@@ -8,6 +8,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -232,17 +233,27 @@ public final class ActiveFills {
 
     private boolean hasAllSlices(String key, StoredHead stored) {
         Slices slices = Objects.requireNonNull(stored.slices());
-        for (long position = 0; position < slices.length(); position += slices.sliceBytes()) {
-            Acquired found =
-                    variants.tryAcquire(
-                            slices.at(position).key(key), stored.routeIdentity(), Fields.EMPTY);
-            if (found instanceof ObjectRef slice) {
-                slice.close();
-            } else if (found != Acquired.Nothing.ON_DISK) {
+        long position = 0;
+        while (position < slices.length()) {
+            Slice slice =
+                    slices.at(position, 1)
+                            .largestCovering(
+                                    each -> isSliceStored(each.key(key), stored.routeIdentity()));
+            if (slice == null) {
                 return false;
             }
+            position = slice.last() + 1;
         }
         return true;
+    }
+
+    /** Returns whether a slice is in the cache, whether in memory or on disk. */
+    public boolean isSliceStored(String sliceKey, long routeIdentity) {
+        Acquired found = variants.tryAcquire(sliceKey, routeIdentity, Fields.EMPTY);
+        if (found instanceof ObjectRef slice) {
+            slice.close();
+        }
+        return found != Acquired.Nothing.ABSENT;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.StructuredDictionary;
+import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
@@ -25,14 +26,15 @@ import org.jspecify.annotations.Nullable;
  * Decides which origin responses are split into separately fetched {@link Slices} instead of being
  * stored in one piece.
  *
- * <p>A <i>download</i>, which is a GET request without a range, uses slices only if the file is too
- * large for one piece. Slices need the origin to keep responding, and to keep the same version, for
- * as long as the client takes.
+ * <p>A <i>download</i> is a GET request for all or nearly all of a file. It uses slices only if the
+ * file is too large for one piece. Each slice counts toward the origin's rate limit, and slices
+ * need the origin to keep responding, and to keep the same version, for as long as the client
+ * takes.
  *
  * <p>This class is thread-safe.
  */
 final class Slicing {
-    /** The member of the peer header that marks a request as not being a download. */
+    /** The member of the peer header that marks a request as not being for the whole file. */
     private static final String PART = "part";
 
     private final SteadyClock clock;
@@ -49,13 +51,35 @@ final class Slicing {
         this.hints = hints;
     }
 
-    /** Returns whether a client, or the client of a peer, has requested the whole body. */
-    static boolean isDownload(RequestHead request) {
+    /**
+     * Returns the length in bytes of the largest file for which a request of a client or a peer is
+     * a download, or 0 if it is a download of no file.
+     *
+     * <p>A range is a download if it starts within the first slice, and either is open-ended or
+     * covers nine tenths of the file. Browsers play a video with {@code bytes=0-}. If the video's
+     * index is at its end, they read that first, and then request only the bytes that they lack.
+     */
+    private static long maxDownloadBytes(RequestHead request) {
+        if (!request.method().equals("GET")) {
+            return 0;
+        }
         Fields fields = request.fields();
-        return request.method().equals("GET")
-                && !fields.contains("Range")
-                && !(fields.contains(PeerRequestInfo.NAME)
-                        && StructuredDictionary.of(fields, PeerRequestInfo.NAME).containsKey(PART));
+        String asked = fields.combined("Range");
+        if (fields.contains(PeerRequestInfo.NAME)
+                && StructuredDictionary.of(fields, PeerRequestInfo.NAME).containsKey(PART)) {
+            RangeProbe probe = RangeProbe.of(request);
+            return probe == null ? 0 : maxDownloadBytes(probe.range());
+        }
+        return asked == null ? FillTerms.UNLIMITED : maxDownloadBytes(asked);
+    }
+
+    private static long maxDownloadBytes(String asked) {
+        if (!(ByteRanges.parse(asked, Long.MAX_VALUE) instanceof ByteRanges.Single range)
+                || range.first() >= Slices.MAX_SLICE_BYTES) {
+            return 0;
+        }
+        boolean isOpenEnded = range.last() > Long.MAX_VALUE / 2;
+        return isOpenEnded ? FillTerms.UNLIMITED : range.length() + range.length() / 9;
     }
 
     /**
@@ -71,7 +95,7 @@ final class Slicing {
         if (initiator == null) {
             // A background fill keeps the form of the copy that it replaces.
             return new FetchScope(
-                    validation == null || !validation.isSliced(),
+                    validation == null || !validation.isSliced() ? FillTerms.UNLIMITED : 0,
                     null,
                     /* outlastsReaders= */ true);
         }
@@ -80,7 +104,7 @@ final class Slicing {
                         || Slice.isKey(request.key())
                         || hints.has(request.key(), Hint.UNREAD);
         return new FetchScope(
-                isDownload(initiator.head()),
+                maxDownloadBytes(initiator.head()),
                 validation == null ? probeFor(initiator) : null,
                 request.wantsBody() && isKnownToBeWanted);
     }
@@ -103,7 +127,7 @@ final class Slicing {
         return hints.has(key, Hint.UNSLICED);
     }
 
-    /** Tells the peers that a fetch is not for a download, so that they may use slices. */
+    /** Tells the peers that a fetch is not for the whole file, so that they may use slices. */
     static FetchRequest markAsPart(FetchRequest fetch) {
         return fetch.withRequests(
                 toPeers ->
@@ -122,7 +146,7 @@ final class Slicing {
         Slices slices = stored.slices();
         return slices != null
                 && slices.length() <= store.maxBodyBytes(limits)
-                && isDownload(request)
+                && slices.length() <= maxDownloadBytes(request)
                 && Conditional.evaluate(
                                 request, stored.response(), Conditional.Role.CACHE, clock.millis())
                         == Conditional.Outcome.PROCEED;

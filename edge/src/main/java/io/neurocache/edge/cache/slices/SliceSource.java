@@ -13,7 +13,6 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Slice;
@@ -21,7 +20,6 @@ import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VariantName;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.Visitor;
-import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.Variants;
@@ -73,28 +71,13 @@ public final class SliceSource {
      * Returns null if there is none.
      */
     public @Nullable Slice findCovering(CacheRequest request, Slice wanted) {
-        for (int size = wanted.layout().sliceBytes(); size > 0; size /= 2) {
-            Slice slice = wanted.layout().at(wanted.first(), size);
-            if (isPresent(slice.key(request.key()), request.routeIdentity())) {
-                return slice;
-            }
-            if (slice.equals(wanted)) {
-                break;
-            }
-        }
-        return null;
+        return wanted.largestCovering(
+                slice -> isPresent(slice.key(request.key()), request.routeIdentity()));
     }
 
     private boolean isPresent(String key, long routeIdentity) {
         // A fill stores its slice before it ends, so checking in this order cannot miss both.
-        if (fills.isRunning(key, routeIdentity)) {
-            return true;
-        }
-        Acquired found = variants.tryAcquire(key, routeIdentity, Fields.EMPTY);
-        if (found instanceof ObjectRef object) {
-            object.close();
-        }
-        return found != Acquired.Nothing.ABSENT;
+        return fills.isRunning(key, routeIdentity) || fills.isSliceStored(key, routeIdentity);
     }
 
     /** Creates a lookup for a slice. The caller must start the lookup and eventually close it. */

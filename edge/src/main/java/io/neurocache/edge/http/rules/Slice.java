@@ -5,6 +5,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.StructuredDictionary.StringItem;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -109,5 +110,19 @@ public record Slice(Slices layout, long first, long last) {
      */
     public boolean hasVersionOf(Fields response, long wholeLength) {
         return layout.id().startsWith(Slices.version(response, wholeLength));
+    }
+
+    /** Returns the largest slice that contains this one and passes a test, or null if none does. */
+    public @Nullable Slice largestCovering(Predicate<Slice> test) {
+        for (int size = layout.sliceBytes(); size > 0; size /= 2) {
+            Slice slice = layout.at(first, size);
+            if (test.test(slice)) {
+                return slice;
+            }
+            if (slice.equals(this)) {
+                break;
+            }
+        }
+        return null;
     }
 }

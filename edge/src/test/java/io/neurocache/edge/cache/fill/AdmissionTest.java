@@ -244,7 +244,8 @@ class AdmissionTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
                 VirtualEdge rig = start(origin)) {
             for (int i = 0; i < 3; i++) {
-                Call call = rig.begin("GET", "/a", "", "Range", "bytes=0-");
+                // A suffix range is never a download.
+                Call call = rig.begin("GET", "/a", "", "Range", "bytes=-" + length);
                 assertArrayEquals(FileOrigin.bytes(1, 0, length), call.bytes().body());
             }
             assertEquals(5, rig.edge().counters().notAdmitted.sum());

@@ -92,6 +92,10 @@ class DownloadsTest {
         return rig.begin("GET", FILE, "", "Range", "bytes=" + first + "-" + (first + 9));
     }
 
+    private Call play(String range) {
+        return rig.begin("GET", FILE, "", "Range", "bytes=" + range);
+    }
+
     private void assertRange(int first) throws IOException {
         assertArrayEquals(FileOrigin.bytes(1, first, 10), beginRange(first).bytes().body());
     }
@@ -197,7 +201,8 @@ class DownloadsTest {
     @Test
     void aDownloadUsesSlicesThatCoverTheWholeFile() throws IOException {
         start();
-        assertWhole(1, rig.begin("GET", FILE, "", "Range", "bytes=0-"));
+        play("0-" + (LENGTH / 2 - 1)).bytes();
+        play(LENGTH / 2 + "-").bytes();
         int requests = origin.requests().size();
 
         assertWhole(1, rig.begin(FILE));
@@ -257,12 +262,91 @@ class DownloadsTest {
         assertThat(ranges()).containsExactly("none");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aVideoCostsOneRequestAndLaterSeeksCostNone(boolean hasRanges) throws IOException {
+        if (!hasRanges) {
+            file.hasRanges = false;
+            file.fields = file.fields.replace("Accept-Ranges: bytes\r\n", "");
+        }
+        start();
+        Call video = play("0-");
+
+        assertWhole(1, video);
+        assertThat(video.bytes().statusCode()).isEqualTo(206);
+        assertRange(LENGTH / 2);
+        assertThat(ranges()).containsExactly("none");
+    }
+
     @Test
-    void aSeekDoesNotWaitForARunningDownload() throws IOException {
+    void aPausedPlayerResumesWithoutTheOrigin() throws IOException {
+        file.fields = file.fields.replace("=60", "=3600");
+        file.beforeBody = (_, with) -> with.pause(Duration.ofMillis(1));
+        start();
+        Call paused = play("0-");
+        paused.stopReading();
+        rig.pass(Duration.ofMinutes(10));
+        paused.disconnect();
+
+        assertThat(play(3 * MIB + "-").bytes().body()).hasSize(LENGTH - 3 * MIB);
+        assertThat(ranges()).containsExactly("none");
+    }
+
+    @Test
+    void safarisRangeForTheWholeVideoIsADownload() throws IOException {
+        start();
+        play("0-1").bytes();
+        int before = ranges().size();
+
+        assertWhole(1, play("0-" + (LENGTH - 1)));
+        assertRange(LENGTH / 2);
+        assertThat(ranges().stream().skip(before)).containsExactly("bytes=0-" + (LENGTH - 1));
+    }
+
+    /** Firefox leaves the last range open, whereas Chromium ends it where the index begins. */
+    @ParameterizedTest
+    @ValueSource(strings = {"196608-", "196608-9399999"})
+    void aPlayerThatHasReadTheIndexAtTheEndDownloadsTheRest(String rest) throws IOException {
+        file.beforeBody = (_, with) -> with.pause(Duration.ofSeconds(1));
+        start();
+        Call opening = play("0-");
+        rig.pass(Duration.ofMillis(100));
+        opening.disconnect();
+        play("9400000-").bytes();
+        int before = ranges().size();
+
+        byte[] body = play(rest).bytes().body();
+
+        assertArrayEquals(FileOrigin.bytes(1, 196_608, body.length), body);
+        assertRange(LENGTH / 2);
+        assertThat(ranges().stream().skip(before)).containsExactly("bytes=" + rest, "none");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0-8388607", "2097152-", "-9000000", "0-9,100000-"})
+    void otherLargeRangesAreFetchedInSlices(String range) throws IOException {
+        start();
+        play(range).bytes();
+
+        assertThat(ranges()).hasSizeGreaterThan(4).doesNotContain("none");
+    }
+
+    @Test
+    void aVideoThatIsTooLargeForOnePieceIsFetchedInSlices() throws IOException {
+        startSliced();
+        assertWhole(1, play("0-"));
+        assertWhole(1, play("0-"));
+
+        assertThat(ranges()).hasSize(1 + 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSeekDoesNotWaitForARunningDownload(boolean isVideo) throws IOException {
         var hasSought = new CountDownLatch(1);
         file.beforeBody = (_, with) -> with.await(hasSought);
         start();
-        Call download = rig.begin(FILE);
+        Call download = isVideo ? play("0-") : rig.begin(FILE);
         rig.settle();
         file.beforeBody = (_, _) -> {};
 
