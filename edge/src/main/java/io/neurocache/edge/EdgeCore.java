@@ -21,6 +21,7 @@ import io.neurocache.edge.cache.purging.Poller;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.upstream.DelayWatcher;
 import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.OriginSampler;
 import io.neurocache.edge.cache.upstream.PeerSet;
@@ -96,6 +97,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -134,6 +136,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
+    private final DelayWatcher delays;
     private final PageProblems pageProblems;
     private final Invalidator invalidator;
     private final UploadRepair repair;
@@ -234,13 +237,12 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
 
         Path marksFile = Path.of(storage.slab().home() + ".marks");
+        ToLongFunction<String> hashOf = key -> store.slab().keyHash(CacheKey.bytes(key));
         upstreams.addWrapper(
-                new PageInspector(
-                        context.clock(),
-                        pageProblems,
-                        key -> store.slab().keyHash(CacheKey.bytes(key)),
-                        marksFile,
-                        inspections));
+                new PageInspector(context.clock(), pageProblems, hashOf, marksFile, inspections));
+        // The watcher is closer to the origin than the inspector, which holds responses back.
+        delays = new DelayWatcher(context.clock(), originRefusals, hashOf);
+        upstreams.addWrapper(delays);
 
         var stored = new StoredResponses(store, objects.variants());
         auditor = new Auditor(context, stored, upstreams, inspections);
@@ -417,6 +419,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         history.forget(host -> previous.revision(host) != next.revision(host));
         refusedPurges.clear();
         originRefusals.clear();
+        delays.routesReplaced();
         pageProblems.clear();
         upstreams.origins().configure(next.originGroups());
         poller.routesReplaced();

@@ -10,13 +10,17 @@ import java.util.function.LongSupplier;
 /**
  * Remembers the sites whose origin has refused the node's own request, but served the request of
  * the visitor that followed it. Such a site works, so a lack of hits would otherwise be the only
- * symptom.
+ * symptom. An origin that delays the node's requests is remembered too, because the remedy is the
+ * same.
  *
  * <p>Only the latest refusal of each site is kept. This class is thread-safe.
  */
 public final class OriginRefusals {
     /** The answer of a refusal in which the node got a successful response of its own. */
     public static final String OTHER_RESPONSE = "a different response";
+
+    /** The answer of an origin that has served the node, but much later than its visitors. */
+    private static final String LATE_RESPONSE = "a late response";
 
     private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -29,10 +33,19 @@ public final class OriginRefusals {
      * @param url the requested URL, without any secrets
      * @param answer what the node got, such as "status 403"
      */
-    public record Refusal(String site, String url, String answer) {}
+    public record Refusal(String site, String url, String answer) {
+        /** Returns whether the origin has only delayed the request. */
+        public boolean isDelay() {
+            return answer.equals(LATE_RESPONSE);
+        }
+    }
 
     /** A refusal with its cache key and the monotonic time at which it happened. */
-    private record Entry(Refusal refusal, String key, long nanos) {}
+    private record Entry(Refusal refusal, String key, long nanos) {
+        boolean isExpired(long nowNanos) {
+            return nowNanos - nanos >= KEPT_NANOS;
+        }
+    }
 
     /** Creates an empty list that reads a monotonic time, in nanoseconds, from the given source. */
     public OriginRefusals(LongSupplier nanoTime) {
@@ -49,15 +62,34 @@ public final class OriginRefusals {
         bySite.put(site, new Entry(refusal, key, nanoTime.getAsLong()));
     }
 
+    /**
+     * Records that an origin has delayed the node's request for a key. A recent refusal is kept
+     * instead, because it is the graver problem.
+     */
+    public void addDelay(String site, String key) {
+        long now = nanoTime.getAsLong();
+        bySite.merge(
+                site,
+                new Entry(new Refusal(site, UrlText.of(key), LATE_RESPONSE), key, now),
+                (old, delay) -> old.refusal().isDelay() || old.isExpired(now) ? delay : old);
+    }
+
+    /** Forgets a site's delay, because its visitors have turned out to wait as long. */
+    public void withdrawDelay(String site) {
+        bySite.computeIfPresent(site, (_, entry) -> entry.refusal().isDelay() ? null : entry);
+    }
+
     /** Forgets a site's refusal if it was for this key, because the node has now been served. */
     public void accepted(String site, String key) {
-        bySite.computeIfPresent(site, (_, entry) -> entry.key().equals(key) ? null : entry);
+        bySite.computeIfPresent(
+                site,
+                (_, entry) -> entry.key().equals(key) && !entry.refusal().isDelay() ? null : entry);
     }
 
     /** Returns the latest refusal of each site that has had one in the last ten minutes. */
     public List<Refusal> recent() {
         long now = nanoTime.getAsLong();
-        bySite.values().removeIf(entry -> now - entry.nanos() >= KEPT_NANOS);
+        bySite.values().removeIf(entry -> entry.isExpired(now));
         return bySite.values().stream().map(Entry::refusal).toList();
     }
 

@@ -115,7 +115,8 @@ final class TrafficCheck {
                 .forEach(site -> findings.add(tooManyCookies(site)));
     }
 
-    private static Finding nodeRefused(OriginRefusals.Refusal refusal) {
+    /** Describes how an origin treats the node's own requests, and says what to change. */
+    static Finding nodeRefused(OriginRefusals.Refusal refusal) {
         if (refusal.answer().equals(OriginRefusals.OTHER_RESPONSE)) {
             return Kind.NODE_REFUSED.about(
                     refusal.site(),
@@ -124,6 +125,14 @@ final class TrafficCheck {
                     UnfitPages.FOR_OTHER_RESPONSE);
         }
         String address = Visitor.STRANGER.getHostAddress();
+        if (refusal.isDelay()) {
+            return Kind.NODE_REFUSED.about(
+                    refusal.site(),
+                    "The origin of %s serves visitors promptly but delays the node's own requests from %s, so visitors wait for responses that are about to be cached."
+                            .formatted(HostMap.inWords(refusal.site()), address),
+                    "The node got %s for %s. Exempt the address %s from rate limits that queue requests, such as nginx's limit_req without nodelay, but do not give it access to restricted pages."
+                            .formatted(refusal.answer(), refusal.url(), address));
+        }
         return Kind.NODE_REFUSED.about(
                 refusal.site(),
                 "The origin of %s serves visitors but refuses the node's own requests from %s, so some of its responses are not cached."
@@ -266,6 +275,7 @@ final class TrafficCheck {
     private static boolean refusesNode(
             Routes routes, OriginAddress address, List<OriginRefusals.Refusal> refusals) {
         return refusals.stream()
+                .filter(refusal -> !refusal.isDelay())
                 .anyMatch(refusal ->
                         routes.all().stream()
                                 .map(Routes.Listed::route)

@@ -7,10 +7,12 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,6 +97,109 @@ class TrafficCheckTest {
             assertThat(findings.getFirst().hint())
                     .startsWith("The node got status 503 for ")
                     .contains("Exempt the address 192.88.99.1");
+        }
+    }
+
+    @Test
+    void anOriginThatDelaysOnlyTheNodeIsReported(@TempDir Path folder) throws IOException {
+        try (var site = new TimedSite(folder)) {
+            site.visit(0, 10);
+            site.nodeMillis = 2_000;
+            site.visit(0, 9);
+            assertThat(site.findings()).isEmpty();
+            site.visit(9, 10);
+
+            assertThat(site.findings())
+                    .singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.kind()).isEqualTo(Finding.Kind.NODE_REFUSED);
+                        assertThat(finding.message()).contains("delays the node's own requests");
+                        assertThat(finding.hint()).contains("/9. Exempt the address 192.88.99.1");
+                    });
+            site.rig.pass(Duration.ofMinutes(10));
+            assertThat(site.findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void slowPagesAreNotReportedAsDelays(@TempDir Path folder) throws IOException {
+        try (var site = new TimedSite(folder)) {
+            site.visitorMillis = 2_000;
+            site.visit(0, 12);
+            site.rig.pass(Duration.ofMinutes(5));
+            site.visitorMillis = 10;
+            site.visit(12, 13);
+            site.nodeMillis = 2_500;
+            site.visit(0, 12);
+
+            assertThat(site.findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void anOriginThatHasBecomeSlowForEveryoneIsNotReported(@TempDir Path folder)
+            throws IOException {
+        try (var site = new TimedSite(folder)) {
+            site.visit(0, 22);
+            site.visitorMillis = 2_000;
+            site.nodeMillis = 2_000;
+            site.visit(0, 10);
+
+            site.visit(22, 23);
+            assertThat(site.findings()).as("after a visitor has waited too").isEmpty();
+            site.visit(10, 22);
+            assertThat(site.findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void delaysAreNotJudgedWithoutARecentVisitor(@TempDir Path folder) throws IOException {
+        try (var site = new TimedSite(folder)) {
+            site.visit(0, 12);
+            site.rig.pass(Duration.ofMinutes(5));
+            site.nodeMillis = 2_000;
+            site.visit(0, 12);
+
+            assertThat(site.findings()).isEmpty();
+        }
+    }
+
+    /** A site whose pages the node requests itself on their second visit. */
+    private static final class TimedSite implements AutoCloseable {
+        volatile long visitorMillis = 10;
+        volatile long nodeMillis = 10;
+        final VirtualEdge rig;
+
+        private final FakeOrigin origin =
+                FakeOrigin.inMemory(
+                        FakeOrigin.each((request, with) -> {
+                            boolean isNode = "192.88.99.1".equals(request.field("X-Forwarded-For"));
+                            with.pause(Duration.ofMillis(isNode ? nodeMillis : visitorMillis));
+                            with.send(
+                                    "HTTP/1.1 200 OK\r\n"
+                                        + "Content-Length: 0\r\n"
+                                        + "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT\r\n\r\n");
+                        }));
+
+        TimedSite(Path folder) throws IOException {
+            rig = VirtualEdge.start(folder, EdgeRig.routes(origin.address()));
+        }
+
+        void visit(int firstPage, int endPage) throws IOException {
+            for (int page = firstPage; page < endPage; page++) {
+                rig.get("/" + page);
+            }
+        }
+
+        List<Finding> findings() {
+            return rig.edge().originRefusals().stream().map(TrafficCheck::nodeRefused).toList();
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (origin) {
+                rig.close();
+            }
         }
     }
 
