@@ -192,6 +192,9 @@ final class TcpTurnsTest {
             Http2CodecUtil.writeFrameHeader(
                     preface, 0, (byte) Http2Frames.SETTINGS, new Http2Flags(), 0);
             connection.writeInbound(preface);
+            // The small buffers of a new connection would not hold a large batch.
+            SendBuffers buffers = connection.pipeline().get(Http2Connection.class).buffers;
+            buffers.sent(SendBuffers.UNBLOCKED_BYTES);
         }
         finish();
         connection.responsesPerFlush.clear();
