@@ -135,7 +135,10 @@ final class SimSocket extends AbstractChannel implements Network.Socket {
     public void reset() {
         if (!isClosed) {
             process.run(() -> {
-                pipeline().fireExceptionCaught(new IOException("Connection reset by peer"));
+                // A socket that has been closed in the meantime reads nothing, not even an error.
+                if (!isClosed) {
+                    pipeline().fireExceptionCaught(new IOException("Connection reset by peer"));
+                }
                 unsafe().close(unsafe().voidPromise());
             });
         }
