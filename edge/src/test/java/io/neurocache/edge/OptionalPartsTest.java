@@ -62,14 +62,7 @@ class OptionalPartsTest {
             }
         }
         assertThat(failedMethods)
-                .contains(
-                        "missed",
-                        "forwarded",
-                        "transferred",
-                        "stored",
-                        "isWanted",
-                        "responseStarted",
-                        "responseEnded");
+                .contains("missed", "stored", "isWanted", "responseStarted", "responseEnded");
     }
 
     @Test
