@@ -3,8 +3,8 @@ package io.neurocache.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.cache.fill.KeyHints;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.lang.reflect.RecordComponent;
 import org.junit.jupiter.api.Test;
 

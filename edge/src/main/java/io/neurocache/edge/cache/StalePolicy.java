@@ -8,12 +8,12 @@ import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
 

@@ -6,6 +6,7 @@ import io.neurocache.edge.model.config.RedirectHost;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.UrlMap;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

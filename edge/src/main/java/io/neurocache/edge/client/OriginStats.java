@@ -2,6 +2,7 @@ package io.neurocache.edge.client;
 
 import io.neurocache.base.Histogram;
 import io.neurocache.base.Tally;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

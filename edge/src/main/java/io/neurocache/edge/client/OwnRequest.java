@@ -11,6 +11,7 @@ import io.neurocache.edge.http.StructuredDictionary.StringItem;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.neurocache.edge.client;
 
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.exchange.Purpose;
 
 /** The order in which queued requests are sent to a busy origin, from first to last. */
 public enum Priority {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.Limit;
@@ -13,6 +12,7 @@ import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

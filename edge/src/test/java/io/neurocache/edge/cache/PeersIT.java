@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.client.PeerTransport;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -19,6 +18,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.Await;

@@ -2,7 +2,6 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -11,6 +10,7 @@ import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.cluster.recognition.Applications;

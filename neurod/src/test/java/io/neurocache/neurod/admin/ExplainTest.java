@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.admin.AdminJson;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability;
@@ -18,6 +17,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.model.exchange.Obstacle;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

@@ -3,12 +3,12 @@ package io.neurocache.neurod.admin;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Obstacle;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.testing.Conversation;

@@ -3,11 +3,11 @@ package io.neurocache.neurod.purging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;

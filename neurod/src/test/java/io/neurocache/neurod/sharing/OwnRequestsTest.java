@@ -3,13 +3,13 @@ package io.neurocache.neurod.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.model.config.StaticSite;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

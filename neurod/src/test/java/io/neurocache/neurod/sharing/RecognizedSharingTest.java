@@ -2,9 +2,9 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeCluster;

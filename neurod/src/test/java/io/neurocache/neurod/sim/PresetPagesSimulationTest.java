@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.sim.ScriptedCluster;
 import io.neurocache.cluster.sim.ServerSimulation;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;

@@ -2,11 +2,11 @@ package io.neurocache.neurod.staleness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.CacheRefresher.State;
 import io.neurocache.edge.testing.EdgeRig;

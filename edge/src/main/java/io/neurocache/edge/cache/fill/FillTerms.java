@@ -2,10 +2,10 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.exchange.Purpose;
 import org.jspecify.annotations.Nullable;
 
 /**

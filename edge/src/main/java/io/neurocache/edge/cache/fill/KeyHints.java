@@ -2,7 +2,6 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
@@ -17,6 +16,7 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.store.ResponseStore;

@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.RequestHead;
@@ -10,6 +9,7 @@ import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.neurocache.edge.cache.request;
 
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.store.StoredHead;
 import org.jspecify.annotations.Nullable;
 

@@ -6,12 +6,12 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OwnRequest;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.util.ArrayList;
 import java.util.List;
 

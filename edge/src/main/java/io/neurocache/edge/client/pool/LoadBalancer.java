@@ -2,11 +2,11 @@ package io.neurocache.edge.client.pool;
 
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
+import io.neurocache.edge.model.exchange.Purpose;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.neurocache.edge.model.insight;
 
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import java.util.List;
 import java.util.function.Consumer;

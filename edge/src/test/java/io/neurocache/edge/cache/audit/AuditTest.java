@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -13,6 +12,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.base.Sha256;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
@@ -18,6 +17,7 @@ import io.neurocache.edge.model.config.SignedUrls;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Call;

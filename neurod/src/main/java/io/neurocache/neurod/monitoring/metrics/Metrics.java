@@ -5,10 +5,10 @@ import static io.neurocache.edge.model.exchange.Outcome.MISSES;
 import static io.neurocache.edge.model.exchange.Outcome.OF_VISITORS;
 
 import io.neurocache.base.OffHeapTable;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.server.limits.RejectReason;

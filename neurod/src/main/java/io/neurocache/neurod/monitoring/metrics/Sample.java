@@ -5,10 +5,10 @@ import io.neurocache.base.Tally;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.edge.server.limits.ServerCounters;
@@ -178,7 +178,7 @@ final class Sample {
     }
 
     long spentBy(Mechanism mechanism) {
-        return Purpose.of(mechanism).map(received::of).orElse(0L);
+        return mechanism.purpose().map(received::of).orElse(0L);
     }
 
     Map<String, Number> byChance(Function<Calibration.Bin, Number> read) {

@@ -1,12 +1,10 @@
-package io.neurocache.edge.client;
+package io.neurocache.edge.model.exchange;
 
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.model.insight.Mechanism;
-import java.util.Optional;
 
 /**
- * The reason why a request is sent to an origin. All but {@link #VISITOR} are an {@link
- * OwnRequest}. docs/reference/origin-requests.md has a row for each purpose.
+ * The reason why a request is sent to an origin. All but {@link #VISITOR} are the node's own
+ * requests. docs/reference/origin-requests.md has a row for each purpose.
  */
 public enum Purpose {
     /** A visitor's request is passed on. */
@@ -15,7 +13,6 @@ public enum Purpose {
     REPLACEMENT,
     /** The node revalidates a stale response that it has just served. */
     REVALIDATION,
-
     /** The node fetches a response for an operator, or copies it from a peer. */
     PREFETCH,
     /** The node fetches a response that is about to expire, or that has been purged. */
@@ -35,23 +32,12 @@ public enum Purpose {
 
     /** The ways in which {@code max-requests} applies to a request. */
     public enum Limit {
-        /** The request needs a slot, and waits for one in the order of its {@link Priority}. */
+        /** The request needs a slot, and waits for one in the order of its priority. */
         COUNTS,
         /** The request takes only a free slot, and fails instead of waiting for one. */
         YIELDS,
         /** The request is sent regardless of the limit. */
         EXEMPT
-    }
-
-    /** Returns the purpose of a mechanism's origin requests, or nothing if it never sends any. */
-    public static Optional<Purpose> of(Mechanism mechanism) {
-        return switch (mechanism) {
-            case REFRESH -> Optional.of(REFRESH);
-
-            case STALE -> Optional.of(REVALIDATION);
-            case READ_AHEAD -> Optional.of(READ_AHEAD);
-            case ZONES -> Optional.empty();
-        };
     }
 
     /** Returns whether the response is fetched before any visitor has requested it. */
