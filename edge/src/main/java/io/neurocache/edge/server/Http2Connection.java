@@ -114,7 +114,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     /** The last stream whose priority was updated before it was opened, or 0 if there is none. */
     private int earlyStream;
 
-    private Priority earlyPriority = Priority.NONE;
+    private StreamPriority earlyPriority = StreamPriority.NONE;
 
     private boolean hasSentData;
     private boolean isCompletingRead;
@@ -315,7 +315,7 @@ final class Http2Connection extends Http2ConnectionHandler {
                         Http2Error.PROTOCOL_ERROR, "PRIORITY_UPDATE names an invalid stream");
             }
             String value = payload.toString(StandardCharsets.ISO_8859_1);
-            Priority priority = Priority.parse(Fields.of(Priority.HEADER, value));
+            StreamPriority priority = StreamPriority.parse(Fields.of(StreamPriority.HEADER, value));
             Http2Stream stream = connection().stream(target);
             if (stream != null) {
                 request(stream).place.update(priority);

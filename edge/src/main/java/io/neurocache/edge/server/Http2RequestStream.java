@@ -55,7 +55,7 @@ final class Http2RequestStream extends RequestStream {
     }
 
     @Override
-    void prioritize(Priority priority) {
+    void prioritize(StreamPriority priority) {
         connection.scheduler.prioritize(stream, priority);
     }
 

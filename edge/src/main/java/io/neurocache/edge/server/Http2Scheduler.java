@@ -9,9 +9,9 @@ import java.util.Queue;
 
 /**
  * Chooses the stream that sends the next DATA frame on an HTTP/2 connection, by its {@link
- * Priority}. Only streams that have data and room in their flow-control window are considered.
- * Netty's own schedulers either ignore priorities or follow the dependency tree of RFC 7540, which
- * RFC 9113 §5.3 deprecates.
+ * StreamPriority}. Only streams that have data and room in their flow-control window are
+ * considered. Netty's own schedulers either ignore priorities or follow the dependency tree of RFC
+ * 7540, which RFC 9113 §5.3 deprecates.
  *
  * <p>Instances are confined to the connection's event loop.
  */
@@ -32,8 +32,8 @@ final class Http2Scheduler implements StreamByteDistributor {
         key = connection.newKey();
     }
 
-    /** Changes the priority of a stream, which is {@link Priority#NONE} at first. */
-    void prioritize(Http2Stream stream, Priority priority) {
+    /** Changes the priority of a stream, which is {@link StreamPriority#NONE} at first. */
+    void prioritize(Http2Stream stream, StreamPriority priority) {
         Entry entry = entryOf(stream);
         if (!priority.equals(entry.priority)) {
             entry.priority = priority;
@@ -87,7 +87,7 @@ final class Http2Scheduler implements StreamByteDistributor {
     }
 
     private void enqueue(Entry entry) {
-        Priority priority = entry.priority;
+        StreamPriority priority = entry.priority;
         long position = priority.isIncremental() ? nextTurn++ : entry.stream.id();
         entry.rank = entry.bytes == 0 ? 0 : (long) priority.urgency() << URGENCY_SHIFT | position;
         entry.isReady = true;
@@ -111,7 +111,7 @@ final class Http2Scheduler implements StreamByteDistributor {
     /** The state of one stream. The entry with the lowest rank sends next. */
     private static final class Entry implements Comparable<Entry> {
         final Http2Stream stream;
-        Priority priority = Priority.NONE;
+        StreamPriority priority = StreamPriority.NONE;
 
         /** The number of bytes that the stream could send now. */
         int bytes;

@@ -113,7 +113,7 @@ final class Http3RequestStream extends RequestStream {
     }
 
     @Override
-    void prioritize(Priority priority) {
+    void prioritize(StreamPriority priority) {
         var _ =
                 channel.updatePriority(
                         new QuicStreamPriority(priority.urgency(), priority.isIncremental()));

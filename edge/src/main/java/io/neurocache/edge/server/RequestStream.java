@@ -95,7 +95,7 @@ abstract class RequestStream extends DeadlineCheck {
     abstract boolean isWritable();
 
     /** Passes the response's priority to the scheduler of the connection. */
-    abstract void prioritize(Priority priority);
+    abstract void prioritize(StreamPriority priority);
 
     /**
      * Returns whether the stream is blocked only by the TCP socket rather than by flow control.

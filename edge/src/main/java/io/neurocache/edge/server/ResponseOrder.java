@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the {@link Priority} of each response on one HTTP/2 or HTTP/3 connection. {@link
+ * Decides the {@link StreamPriority} of each response on one HTTP/2 or HTTP/3 connection. {@link
  * Http2Scheduler} and the QUIC library then send the most urgent data that is ready, so a response
  * that waits for its origin delays no other.
  *
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The QUIC library knows only strict priorities. To share the connection, the large responses
- * therefore alternate between their own priority and {@link Priority#LAST}.
+ * therefore alternate between their own priority and {@link StreamPriority#LAST}.
  *
  * <p>Instances are confined to the connection's event loop.
  */
@@ -51,7 +51,7 @@ final class ResponseOrder {
      *
      * @param scheduler receives the stream's priority whenever it may have changed
      */
-    Place open(Consumer<Priority> scheduler) {
+    Place open(Consumer<StreamPriority> scheduler) {
         return new Place(scheduler);
     }
 
@@ -65,10 +65,10 @@ final class ResponseOrder {
 
     /** The place of one response in the order. */
     final class Place {
-        private final Consumer<Priority> scheduler;
+        private final Consumer<StreamPriority> scheduler;
 
         /** The priority that the client has requested, or null if it has not requested any. */
-        private @Nullable Priority requested;
+        private @Nullable StreamPriority requested;
 
         /** Whether the response has started, is not closed, and belongs to the client itself. */
         private boolean isOrdered;
@@ -77,7 +77,7 @@ final class ResponseOrder {
         private boolean isLarge;
         private long sentBytes;
 
-        private Place(Consumer<Priority> scheduler) {
+        private Place(Consumer<StreamPriority> scheduler) {
             this.scheduler = scheduler;
         }
 
@@ -89,8 +89,9 @@ final class ResponseOrder {
             // Browsers omit Priority if it would only state the defaults. Other clients, such as
             // those of gRPC, omit it because they expect all responses to make progress.
             String destination = request.first("Sec-Fetch-Dest");
-            if (requested == null && (destination != null || request.contains(Priority.HEADER))) {
-                requested = Priority.parse(request);
+            if (requested == null
+                    && (destination != null || request.contains(StreamPriority.HEADER))) {
+                requested = StreamPriority.parse(request);
             }
             isImage = "image".equals(destination);
             isOrdered = true;
@@ -98,7 +99,7 @@ final class ResponseOrder {
         }
 
         /** Replaces the requested priority, even that of headers that have not been read yet. */
-        void update(Priority priority) {
+        void update(StreamPriority priority) {
             requested = priority;
             schedule();
         }
@@ -146,9 +147,9 @@ final class ResponseOrder {
             if (!isOrdered) {
                 return;
             }
-            Priority own = requested == null ? Priority.NONE : requested;
+            StreamPriority own = requested == null ? StreamPriority.NONE : requested;
             if (isLarge) {
-                scheduler.accept(areLargeLast ? Priority.LAST : own.inOrder());
+                scheduler.accept(areLargeLast ? StreamPriority.LAST : own.inOrder());
             } else {
                 scheduler.accept(isImage ? own.inOrder() : own);
             }

@@ -16,7 +16,7 @@ import java.util.Map;
  *     0 to 7.
  * @param isIncremental whether the client can use a part of the response before it has the rest
  */
-record Priority(int urgency, boolean isIncremental) {
+record StreamPriority(int urgency, boolean isIncremental) {
     static final String HEADER = "Priority";
 
     private static final int DEFAULT_URGENCY = 3;
@@ -24,16 +24,16 @@ record Priority(int urgency, boolean isIncremental) {
     private static final int MAX_WEIGHT = 256;
 
     /** The priority of a response whose client has no order in mind. */
-    static final Priority NONE = new Priority(DEFAULT_URGENCY, true);
+    static final StreamPriority NONE = new StreamPriority(DEFAULT_URGENCY, true);
 
     /** The priority of a response that lets all others go first. */
-    static final Priority LAST = new Priority(MAX_REQUESTED_URGENCY + 1, true);
+    static final StreamPriority LAST = new StreamPriority(MAX_REQUESTED_URGENCY + 1, true);
 
     /**
      * Parses the {@code Priority} header. Parameters that are missing or invalid get their defaults
      * (RFC 9218 §4).
      */
-    static Priority parse(Fields fields) {
+    static StreamPriority parse(Fields fields) {
         Map<String, Item> members = StructuredDictionary.of(fields, HEADER);
         int urgency =
                 members.get("u") instanceof IntegerItem(long value)
@@ -41,20 +41,21 @@ record Priority(int urgency, boolean isIncremental) {
                                 && value <= MAX_REQUESTED_URGENCY
                         ? (int) value
                         : DEFAULT_URGENCY;
-        return new Priority(urgency, members.get("i") instanceof BooleanItem(boolean is) && is);
+        return new StreamPriority(
+                urgency, members.get("i") instanceof BooleanItem(boolean is) && is);
     }
 
     /**
      * Returns a copy with the urgency that an RFC 7540 weight from 1 to 256 stands for. Chromium
      * spreads the eight urgencies evenly over that range.
      */
-    Priority withWeight(int weight) {
+    StreamPriority withWeight(int weight) {
         float share = (MAX_WEIGHT - weight) / (MAX_WEIGHT - 1f);
-        return new Priority(Math.round(share * MAX_REQUESTED_URGENCY), isIncremental);
+        return new StreamPriority(Math.round(share * MAX_REQUESTED_URGENCY), isIncremental);
     }
 
     /** Returns a copy that does not take turns with other responses of the same urgency. */
-    Priority inOrder() {
-        return new Priority(urgency, false);
+    StreamPriority inOrder() {
+        return new StreamPriority(urgency, false);
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the priorities that clients send are read. */
-final class PriorityTest {
+final class StreamPriorityTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -25,13 +25,14 @@ final class PriorityTest {
                     u=1, i,         | 3 | false
                     """)
     void invalidParametersGetTheirDefaults(String header, int urgency, boolean isIncremental) {
-        assertThat(Priority.parse(Fields.of("priority", header)))
-                .isEqualTo(new Priority(urgency, isIncremental));
+        assertThat(StreamPriority.parse(Fields.of("priority", header)))
+                .isEqualTo(new StreamPriority(urgency, isIncremental));
     }
 
     @ParameterizedTest
     @CsvSource({"256, 0", "220, 1", "183, 2", "147, 3", "110, 4", "1, 7"})
     void theWeightsOfChromiumStandForItsUrgencies(int weight, int urgency) {
-        assertThat(Priority.NONE.withWeight(weight)).isEqualTo(new Priority(urgency, true));
+        assertThat(StreamPriority.NONE.withWeight(weight))
+                .isEqualTo(new StreamPriority(urgency, true));
     }
 }
