@@ -3,6 +3,7 @@ package io.neurocache.edge.store.compression;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
@@ -17,7 +18,6 @@ import java.util.zip.Deflater;
  * <p>Instances are confined to one thread.
  */
 public final class GzipStream {
-
     private static final int MIN_SPACE_BYTES = 64;
 
     private static final FastThreadLocal<Deflater> DEFLATER =
@@ -60,7 +60,10 @@ public final class GzipStream {
             output.writerIndex(output.writerIndex() + deflater.deflate(space, Deflater.SYNC_FLUSH));
         } while (!output.isWritable());
         deflater.reset();
-        return output;
+        // The memory budget counts only readable bytes, so a queued buffer must have no spare room.
+        ByteBuf exact = Unpooled.copiedBuffer(output);
+        output.release();
+        return exact;
     }
 
     /**

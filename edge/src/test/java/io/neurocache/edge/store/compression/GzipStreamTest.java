@@ -1,5 +1,6 @@
 package io.neurocache.edge.store.compression;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -47,5 +48,13 @@ class GzipStreamTest {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         sent.writeBytes(taken(new GzipStream().end()));
         assertEquals(-1, decoding(sent).read());
+    }
+
+    @Test
+    void aChunkThatShrinksALotHoldsNoSpareMemory() {
+        ByteBuf output = new GzipStream().compress(Unpooled.wrappedBuffer(new byte[32 << 10]));
+
+        assertThat(output.capacity()).isEqualTo(output.readableBytes()).isLessThan(1 << 10);
+        output.release();
     }
 }
