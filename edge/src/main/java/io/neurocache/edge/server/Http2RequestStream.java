@@ -65,9 +65,14 @@ final class Http2RequestStream extends RequestStream {
         // drained socket is not refilled until the client's next turn. Check the flow-control
         // windows too.
         var windows = connection.encoder().flowController();
-        return windows.windowSize(stream) > 0
+        return mayHaveWindow()
                 && (!ctx.channel().isWritable()
                         || windows.windowSize(connection.connection().connectionStream()) > 0);
+    }
+
+    @Override
+    boolean mayHaveWindow() {
+        return connection.encoder().flowController().windowSize(stream) > 0;
     }
 
     @Override

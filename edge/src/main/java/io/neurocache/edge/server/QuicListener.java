@@ -104,7 +104,10 @@ record QuicListener(
 
     /** The kind of traffic that a listener is tuned for. */
     enum Profile {
-        /** Many short connections over unknown paths, which use small packets and CUBIC. */
+        /**
+         * Many short connections over unknown paths, which use small packets and CUBIC. Netty does
+         * not pace packets, so the bursts of BBR would overflow a path's short queues.
+         */
         VISITORS,
 
         /**

@@ -106,6 +106,14 @@ abstract class RequestStream extends DeadlineCheck {
     }
 
     /**
+     * Returns false if the stream's own flow-control window is known to be used up. The QUIC
+     * library does not reveal that.
+     */
+    boolean mayHaveWindow() {
+        return true;
+    }
+
+    /**
      * Adjusts the number of response body bytes that are waiting to be sent. The argument is
      * negative when bytes have been written.
      */

@@ -111,13 +111,17 @@ final class ResponseOrder {
             }
         }
 
-        /** Records that the transport has accepted a part of the response. */
-        void sent(int bytes, long nowNanos) {
+        /**
+         * Records that the transport has accepted a part of the response.
+         *
+         * @param hasWaited false if it accepted the part at once, and so had room for others too
+         */
+        void sent(int bytes, boolean hasWaited) {
             if (!isOrdered) {
                 return;
             }
-            if (requested != null) {
-                progressNanos = nowNanos;
+            if (requested != null && hasWaited) {
+                progressNanos = System.nanoTime();
             }
             addLead(isLarge ? bytes : -bytes);
             sentBytes += bytes;

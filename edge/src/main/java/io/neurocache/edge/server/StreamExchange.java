@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
@@ -138,7 +139,7 @@ final class StreamExchange extends BaseExchange {
         long sinceNanos = nowNanos - client.server().timeouts.stalledWrite().toNanos();
         return pendingBytes > 0
                 && progressNanos - sinceNanos < 0
-                && !stream.place.mayBeWaitingForOthers(sinceNanos);
+                && !(stream.mayHaveWindow() && stream.place.mayBeWaitingForOthers(sinceNanos));
     }
 
     /** Returns whether a peer or a trusted proxy has sent the request on behalf of its client. */
@@ -208,9 +209,15 @@ final class StreamExchange extends BaseExchange {
         // Write even if the memory budget is exceeded. The stream will be reset soon, but it must
         // not skip any bytes before then.
         share.charge(memory);
+        ChannelFuture write = stream.data(data, last);
+        boolean hasToWait = !write.isDone();
         var _ =
-                stream.data(data, last)
-                        .addListener(done -> written(done.isSuccess(), bytes, memory));
+                write.addListener(done -> {
+                    if (done.isSuccess()) {
+                        stream.place.sent(bytes, hasToWait);
+                    }
+                    written(done.isSuccess(), bytes, memory);
+                });
     }
 
     /** Updates the pending byte count and releases the charged memory when a write completes. */
@@ -218,9 +225,6 @@ final class StreamExchange extends BaseExchange {
         pendingBytes -= bytes;
         share.release(memory);
         progressNanos = System.nanoTime();
-        if (isSuccess) {
-            stream.place.sent(bytes, progressNanos);
-        }
         if (!isSuccess && !ended()) {
             // A failed write means that the client has closed this stream.
             stream.close();

@@ -23,7 +23,7 @@ record StreamPriority(int urgency, boolean isIncremental) {
     private static final int MAX_REQUESTED_URGENCY = 7;
     private static final int MAX_WEIGHT = 256;
 
-    /** The priority of a response whose client has no order in mind. */
+    /** The priority of a response whose client has not requested one. */
     static final StreamPriority NONE = new StreamPriority(DEFAULT_URGENCY, true);
 
     /** The priority of a response that lets all others go first. */

@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.server.limits.RejectReason;
@@ -131,11 +132,30 @@ final class PriorityIT {
     @ParameterizedTest
     @EnumSource(names = {"HTTP_2", "HTTP_3"})
     @Tag("long")
-    void aLargeResponseSharesTheConnectionEvenly(HttpVersion protocol) throws Exception {
+    void aLargeResponseSharesTheConnection(HttpVersion protocol) throws Exception {
         fetch(protocol, get("/bytes/4000000", "priority", "u=0"), file("u=7"));
 
+        // Over HTTP/3, a turn lasts until the congestion window is full, so its length varies.
+        int marginBytes = protocol == HttpVersion.HTTP_2 ? FILE_BYTES / 4 : FILE_BYTES;
         assertThat(othersBefore(1) - ResponseOrder.LARGE_BYTES)
-                .isBetween(FILE_BYTES / 2, 2 * FILE_BYTES);
+                .isBetween(FILE_BYTES - marginBytes, FILE_BYTES + 2 * marginBytes);
+    }
+
+    @Test
+    @Tag("long")
+    void aResponseThatWaitsForItsOriginDelaysNoOtherOverHttp3() throws Exception {
+        try (var client = Http3RawClient.connect(server.secure("/"), "X25519")) {
+            client.sendTogether(
+                    List.of(get("/begun", "priority", "u=0"), file("u=7")),
+                    (index, bytes) -> {
+                        parts.add(new Part(index, bytes));
+                        if (parts.stream().mapToInt(Part::bytes).sum() > FILE_BYTES) {
+                            server.handler.release();
+                        }
+                    });
+        }
+
+        assertThat(othersBefore(1)).isEqualTo("begun".length());
     }
 
     private void assertThatBothTookTurns() {
@@ -319,6 +339,41 @@ final class PriorityIT {
 
             sweep(System.nanoTime() + 2 * timeoutNanos);
             assertThat(server.server.counters().rejected.of(RejectReason.TOO_SLOW)).isEqualTo(2);
+        }
+
+        @Test
+        void otherResponsesDoNotExcuseOneThatHasNoWindow() throws Exception {
+            client.setStreamWindows(0).request(get("/begun"), file("u=7"), file("u=0"));
+            client.extendWindow(client.streamOf(0), 5).readFrame();
+            long queuedNanos = System.nanoTime();
+            client.extendWindow(client.streamOf(2), FILE_BYTES).readResponses(1);
+
+            sweep(queuedNanos + TestOptions.TIMEOUTS.stalledWrite().toNanos());
+
+            assertThat(client.frames.await(Http2Frames.RST_STREAM).stream())
+                    .isEqualTo(client.streamOf(1));
+        }
+
+        @Test
+        void aClientThatStopsReadingGetsSmallBuffersAgain() throws Exception {
+            client.request(get("/begun"), get("/bytes/" + 2 * SendBuffers.UNBLOCKED_BYTES));
+            Channel channel = server.handler.heldConnection();
+            int smallBytes = channel.config().getWriteBufferHighWaterMark();
+            client.readResponses(1);
+            assertThat(channel.config().getWriteBufferHighWaterMark()).isGreaterThan(smallBytes);
+
+            client.setStreamWindows(1 << 30).extendWindow(0, 1 << 30);
+            client.request(get("/bytes/1000000000"));
+            TestServer.await(
+                    "small buffers",
+                    () -> {
+                        channel.flush();
+                        return channel.config().getWriteBufferHighWaterMark() == smallBytes;
+                    });
+            if (server.threads.epoll()) {
+                assertThat(channel.config().getOption(EpollChannelOption.TCP_NOTSENT_LOWAT))
+                        .isLessThan(TcpGuard.UNSENT_BYTES);
+            }
         }
 
         private void sweep(long nowNanos) throws InterruptedException {
