@@ -168,7 +168,9 @@ final class Inspection {
             return null;
         }
         if (!isPage() && !(isImage() && isWhole && isReadable())) {
-            history.visitorGot(key, BodyReader.unread(received.fields(), length), isFromReader());
+            var _ =
+                    history.visitorGot(
+                            key, BodyReader.unread(received.fields(), length), isFromReader());
             return null;
         }
         label = null;
@@ -288,7 +290,14 @@ final class Inspection {
             label = Label.of(Reason.UNCONFIRMED);
         } else if (isComplete || body.length == BodyReader.bytesToRead(received.fields())) {
             // Any other response was too slow, for which its visitor may be to blame.
-            history.visitorGot(key, sample, isFromReader() && (!isFromCrawler() || expectsMarks()));
+            boolean isReader = isFromReader() && (!isFromCrawler() || expectsMarks());
+            boolean hadReader = history.hasReader(key);
+            if (history.visitorGot(key, sample, isReader)
+                    && isReader
+                    && hadReader
+                    && mayBeGuestPage) {
+                history.trust(route.site());
+            }
         }
         if (mayBeGuestPage) {
             label = guestLabel(Objects.requireNonNullElseGet(label, this::defectOfVisit), reader);

@@ -108,12 +108,19 @@ final class RenderHistory {
     }
 
     /**
-     * Records that the node has got something other than a reader. The site then has no layout for
+     * Records that the node got a different page than a reader did. The site then has no layout for
      * a day, because a scanner that gets a bot filter's page could otherwise pass it off as one.
      */
     synchronized void suspect(String site) {
         long expiryNanos = clock.nanoTime() + Duration.ofDays(1).toNanos();
         references.put(hash.applyAsLong(LAYOUT + site), Reason.UNCONFIRMED, expiryNanos);
+    }
+
+    /** Ends a site's suspicion, because a difference has turned out to be an edit. */
+    synchronized void trust(String site) {
+        if (Reason.UNCONFIRMED.equals(stored(LAYOUT + site))) {
+            references.remove(hash.applyAsLong(LAYOUT + site));
+        }
     }
 
     private @Nullable Object stored(String key) {
@@ -131,11 +138,15 @@ final class RenderHistory {
         return doubt == null ? Label.NONE : doubt.defect;
     }
 
-    /** Records the response to a visitor's request, and whether that was an ordinary reader. */
-    synchronized void visitorGot(String key, Sample sample, boolean isReader) {
+    /**
+     * Records the response to a visitor's request, and whether that was an ordinary reader. Returns
+     * whether it confirms a changed response that the node got just before.
+     */
+    synchronized boolean visitorGot(String key, Sample sample, boolean isReader) {
         Doubt doubt = doubtAbout(key);
+        boolean isConfirmed = false;
         if (doubt.nodeVariant != null && doubt.last != null) {
-            boolean isConfirmed = doubt.last.matches(sample.render);
+            isConfirmed = doubt.last.matches(sample.render);
             doubt.disagreements = isConfirmed ? 0 : doubt.disagreements + 1;
             if (isConfirmed) {
                 // Visitors of other variants may replace the URL's reference before the next try.
@@ -147,6 +158,7 @@ final class RenderHistory {
         if (sample.defect.defect() != Reason.INCOMPLETE) {
             setReference(key, new Reference(sample.render, isReader));
         }
+        return isConfirmed;
     }
 
     /** Records that the answer to the node's own request may be stored. */
