@@ -21,26 +21,25 @@ import org.jspecify.annotations.Nullable;
  * does that queues the requests from one address. It only measures the time until the response
  * headers arrive, and changes no request.
  *
- * <p>A request that replaces a visitor's is <i>delayed</i> if it takes much longer than two
- * references. The first is the last visitor's request for the same URL, which rules out a slow
- * page. The second is the site's slowest recent request from a visitor, which rules out a slow
- * origin. A request is not judged if either reference is missing.
+ * <p>A request is <i>late</i> if it takes much longer than the last visitor's request for the same
+ * URL. Every origin is late now and then, so a site is reported only if the node's late requests
+ * outnumber its prompt ones.
  *
  * <p>This class is thread-safe.
  */
 public final class DelayWatcher implements CallWrapper {
     private static final long MIN_DELAY_MILLIS = 500;
-    private static final long RECENT_MILLIS = 60_000;
 
-    /** The number of delayed requests at which a site is reported. */
-    private static final int MIN_DELAYED = 10;
+    private static final int REPORTED_SCORE = 10;
 
     private static final int URL_SLOTS = 1 << 12;
 
     private final SteadyClock clock;
     private final OriginRefusals refusals;
     private final ToLongFunction<String> hashOf;
-    private final Map<String, SiteTimes> sites = new ConcurrentHashMap<>();
+
+    /** For each site, the node's late requests minus its prompt ones. */
+    private final Map<String, Integer> scores = new ConcurrentHashMap<>();
 
     /** The latest visits. A visit overwrites the visit to any other URL that has the same slot. */
     private final AtomicReferenceArray<@Nullable Visit> visits =
@@ -76,7 +75,7 @@ public final class DelayWatcher implements CallWrapper {
 
     /** Forgets the sites, because a new configuration may have other sites or origins. */
     public void routesReplaced() {
-        sites.clear();
+        scores.clear();
     }
 
     /** Times one request. An instance is confined to the call's event loop. */
@@ -106,74 +105,32 @@ public final class DelayWatcher implements CallWrapper {
         }
 
         private void responded(int status, long tookMillis) {
-            SiteTimes times = sites.computeIfAbsent(site, SiteTimes::new);
             long keyHash = hashOf.applyAsLong(request.key());
             int slot = (int) keyHash & (URL_SLOTS - 1);
-            Visit visit = visits.get(slot);
-            if (request.caller().purpose() == Purpose.VISITOR) {
-                times.visitorServed(tookMillis);
-                // A HEAD request, a 304 or an error may be quick even if the page is slow.
-                if (status == 200 && request.head().method().equals("GET")) {
-                    visits.set(slot, new Visit(keyHash, tookMillis));
+            boolean isVisitor = request.caller().purpose() == Purpose.VISITOR;
+            Visit last = visits.get(slot);
+            if (last != null && last.keyHash() == keyHash) {
+                boolean isLate = tookMillis >= 2 * last.tookMillis() + MIN_DELAY_MILLIS;
+                if (!isVisitor) {
+                    nodeServed(isLate, tookMillis, last.tookMillis());
+                } else if (isLate) {
+                    // The origin has become slow for everyone.
+                    scores.remove(site);
+                    refusals.withdrawDelay(site);
                 }
-            } else if (visit != null
-                    && visit.keyHash() == keyHash
-                    && isMuchLonger(tookMillis, visit.tookMillis())) {
-                times.nodeServedLate(request.key(), tookMillis);
             }
-        }
-    }
-
-    private static boolean isMuchLonger(long millis, long referenceMillis) {
-        return millis >= 2 * referenceMillis + MIN_DELAY_MILLIS;
-    }
-
-    /** The recent response times of one site. */
-    private final class SiteTimes {
-        private final String site;
-
-        /** The time that the slowest recent visitor has waited, and when that is forgotten. */
-        private long slowestMillis;
-
-        private long slowestExpiryMillis = Long.MIN_VALUE;
-
-        /** When the last visitor's request stops being recent. */
-        private long visitExpiryMillis = Long.MIN_VALUE;
-
-        /** The number of delayed requests in the current series, which a quiet minute ends. */
-        private int delayed;
-
-        private long lastDelayMillis;
-        private long seriesExpiryMillis = Long.MIN_VALUE;
-
-        SiteTimes(String site) {
-            this.site = site;
-        }
-
-        synchronized void visitorServed(long tookMillis) {
-            long now = clock.millis();
-            visitExpiryMillis = now + RECENT_MILLIS;
-            if (tookMillis >= slowestMillis || now >= slowestExpiryMillis) {
-                slowestMillis = tookMillis;
-                slowestExpiryMillis = visitExpiryMillis;
-            }
-            if (now < seriesExpiryMillis && 2 * tookMillis >= lastDelayMillis) {
-                // The origin has become slow for everyone, and the node was the first to notice.
-                delayed = 0;
-                refusals.withdrawDelay(site);
+            // A HEAD request, a 304 or an error may be quick even if the page is slow.
+            if (isVisitor && status == 200 && request.head().method().equals("GET")) {
+                visits.set(slot, new Visit(keyHash, tookMillis));
             }
         }
 
-        synchronized void nodeServedLate(String key, long tookMillis) {
-            long now = clock.millis();
-            if (now >= visitExpiryMillis || !isMuchLonger(tookMillis, slowestMillis)) {
-                return;
-            }
-            delayed = now < seriesExpiryMillis ? Math.min(delayed + 1, MIN_DELAYED) : 1;
-            lastDelayMillis = tookMillis;
-            seriesExpiryMillis = now + RECENT_MILLIS;
-            if (delayed == MIN_DELAYED) {
-                refusals.addDelay(site, key);
+        private void nodeServed(boolean isLate, long tookMillis, long visitorMillis) {
+            int step = isLate ? 1 : -1;
+            int score =
+                    scores.merge(site, step, (old, _) -> Math.clamp(old + step, 0, REPORTED_SCORE));
+            if (isLate && score == REPORTED_SCORE) {
+                refusals.addDelay(site, request.key(), tookMillis, visitorMillis);
             }
         }
     }

@@ -19,9 +19,6 @@ public final class OriginRefusals {
     /** The answer of a refusal in which the node got a successful response of its own. */
     public static final String OTHER_RESPONSE = "a different response";
 
-    /** The answer of an origin that has served the node, but much later than its visitors. */
-    private static final String LATE_RESPONSE = "a late response";
-
     private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final LongSupplier nanoTime;
@@ -32,13 +29,9 @@ public final class OriginRefusals {
      *
      * @param url the requested URL, without any secrets
      * @param answer what the node got, such as "status 403"
+     * @param isDelay whether the origin has served the request, but much later than a visitor's
      */
-    public record Refusal(String site, String url, String answer) {
-        /** Returns whether the origin has only delayed the request. */
-        public boolean isDelay() {
-            return answer.equals(LATE_RESPONSE);
-        }
-    }
+    public record Refusal(String site, String url, String answer, boolean isDelay) {}
 
     /** A refusal with its cache key and the monotonic time at which it happened. */
     private record Entry(Refusal refusal, String key, long nanos) {
@@ -58,23 +51,28 @@ public final class OriginRefusals {
      * @param answer what the node got, as in {@link Refusal}
      */
     public void add(String site, String key, String answer) {
-        var refusal = new Refusal(site, UrlText.of(key), answer);
+        var refusal = new Refusal(site, UrlText.of(key), answer, /* isDelay= */ false);
         bySite.put(site, new Entry(refusal, key, nanoTime.getAsLong()));
     }
 
     /**
      * Records that an origin has delayed the node's request for a key. A recent refusal is kept
      * instead, because it is the graver problem.
+     *
+     * @param nodeMillis how long the node has waited for the response
+     * @param visitorMillis how long the last visitor had waited for the same URL
      */
-    public void addDelay(String site, String key) {
+    public void addDelay(String site, String key, long nodeMillis, long visitorMillis) {
+        String answer = "after " + nodeMillis + " ms, and a visitor after " + visitorMillis + " ms";
         long now = nanoTime.getAsLong();
         bySite.merge(
                 site,
-                new Entry(new Refusal(site, UrlText.of(key), LATE_RESPONSE), key, now),
+                new Entry(
+                        new Refusal(site, UrlText.of(key), answer, /* isDelay= */ true), key, now),
                 (old, delay) -> old.refusal().isDelay() || old.isExpired(now) ? delay : old);
     }
 
-    /** Forgets a site's delay, because its visitors have turned out to wait as long. */
+    /** Forgets a site's delay, because its origin has become slow for visitors too. */
     public void withdrawDelay(String site) {
         bySite.computeIfPresent(site, (_, entry) -> entry.refusal().isDelay() ? null : entry);
     }

@@ -128,10 +128,10 @@ final class TrafficCheck {
         if (refusal.isDelay()) {
             return Kind.NODE_REFUSED.about(
                     refusal.site(),
-                    "The origin of %s serves visitors promptly but delays the node's own requests from %s, so visitors wait for responses that are about to be cached."
+                    "The origin of %s has answered the node's own requests from %s much later than earlier visitors, so visitors wait for responses that are about to be cached."
                             .formatted(HostMap.inWords(refusal.site()), address),
-                    "The node got %s for %s. Exempt the address %s from rate limits that queue requests, such as nginx's limit_req without nodelay, but do not give it access to restricted pages."
-                            .formatted(refusal.answer(), refusal.url(), address));
+                    "The node got %s %s. If the origin has a rate limit that queues requests, such as nginx's limit_req without nodelay, exempt the address %s from it, but do not give that address access to restricted pages."
+                            .formatted(refusal.url(), refusal.answer(), address));
         }
         return Kind.NODE_REFUSED.about(
                 refusal.site(),

@@ -103,18 +103,22 @@ class TrafficCheckTest {
     @Test
     void anOriginThatDelaysOnlyTheNodeIsReported(@TempDir Path folder) throws IOException {
         try (var site = new TimedSite(folder)) {
-            site.visit(0, 10);
+            site.visit(0, 30);
             site.nodeMillis = 2_000;
             site.visit(0, 9);
             assertThat(site.findings()).isEmpty();
-            site.visit(9, 10);
+            site.visit(9, 30);
+            // A page that is slow for its visitor says nothing about the other pages.
+            site.visitorMillis = 5_000;
+            site.visit(30, 31);
 
             assertThat(site.findings())
                     .singleElement()
                     .satisfies(finding -> {
                         assertThat(finding.kind()).isEqualTo(Finding.Kind.NODE_REFUSED);
-                        assertThat(finding.message()).contains("delays the node's own requests");
-                        assertThat(finding.hint()).contains("/9. Exempt the address 192.88.99.1");
+                        assertThat(finding.hint())
+                                .containsPattern("after 20\\d\\d ms, and a visitor after \\d\\d ms")
+                                .contains("exempt the address 192.88.99.1");
                     });
             site.rig.pass(Duration.ofMinutes(10));
             assertThat(site.findings()).isEmpty();
@@ -125,41 +129,39 @@ class TrafficCheckTest {
     void slowPagesAreNotReportedAsDelays(@TempDir Path folder) throws IOException {
         try (var site = new TimedSite(folder)) {
             site.visitorMillis = 2_000;
-            site.visit(0, 12);
-            site.rig.pass(Duration.ofMinutes(5));
-            site.visitorMillis = 10;
-            site.visit(12, 13);
             site.nodeMillis = 2_500;
-            site.visit(0, 12);
+            site.visit(0, 30);
+            site.visit(0, 30);
 
             assertThat(site.findings()).isEmpty();
         }
     }
 
     @Test
-    void anOriginThatHasBecomeSlowForEveryoneIsNotReported(@TempDir Path folder)
-            throws IOException {
+    void occasionalLateResponsesAreNotReported(@TempDir Path folder) throws IOException {
         try (var site = new TimedSite(folder)) {
-            site.visit(0, 22);
-            site.visitorMillis = 2_000;
+            site.visit(0, 60);
+            for (int page = 0; page < 60; page++) {
+                site.nodeMillis = page % 3 == 0 ? 2_000 : 10;
+                site.visit(page, page + 1);
+            }
+
+            assertThat(site.findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aDelayIsWithdrawnWhenAVisitorIsLateToo(@TempDir Path folder) throws IOException {
+        try (var site = new TimedSite(folder)) {
+            site.visit(0, 30);
             site.nodeMillis = 2_000;
-            site.visit(0, 10);
-
-            site.visit(22, 23);
-            assertThat(site.findings()).as("after a visitor has waited too").isEmpty();
-            site.visit(10, 22);
-            assertThat(site.findings()).isEmpty();
-        }
-    }
-
-    @Test
-    void delaysAreNotJudgedWithoutARecentVisitor(@TempDir Path folder) throws IOException {
-        try (var site = new TimedSite(folder)) {
-            site.visit(0, 12);
+            site.visit(0, 30);
             site.rig.pass(Duration.ofMinutes(5));
-            site.nodeMillis = 2_000;
-            site.visit(0, 12);
+            site.rig.get("/cart");
+            assertThat(site.findings()).hasSize(1);
 
+            site.visitorMillis = 2_000;
+            site.rig.get("/cart");
             assertThat(site.findings()).isEmpty();
         }
     }
@@ -177,8 +179,12 @@ class TrafficCheckTest {
                             with.pause(Duration.ofMillis(isNode ? nodeMillis : visitorMillis));
                             with.send(
                                     "HTTP/1.1 200 OK\r\n"
-                                        + "Content-Length: 0\r\n"
-                                        + "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT\r\n\r\n");
+                                            + (request.target().equals("/cart")
+                                                    ? "Cache-Control: private\r\n"
+                                                    : "")
+                                            + "Content-Length: 0\r\n"
+                                            + "Last-Modified: Mon, 01 Jan 2001 00:00:00"
+                                            + " GMT\r\n\r\n");
                         }));
 
         TimedSite(Path folder) throws IOException {
