@@ -13,6 +13,7 @@ import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -20,6 +21,7 @@ import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,11 @@ final class Slicing {
     /** The member of the peer header that marks a request as not being for the whole file. */
     private static final String PART = "part";
 
+    /**
+     * Matches a target whose query is only a version, or the number that WordPress gives a video.
+     */
+    private static final Pattern VERSION_QUERY = Pattern.compile("[^?]*+\\?(?:_|v|ver)=[\\d.]++");
+
     private final SteadyClock clock;
     private final EdgeEnvironment environment;
     private final Limits limits;
@@ -52,8 +59,8 @@ final class Slicing {
     }
 
     /**
-     * Returns the length in bytes of the largest file for which a request of a client or a peer is
-     * a download, or 0 if it is a download of no file.
+     * Returns the largest file length in bytes for which a request of a client or a peer counts as
+     * a download, or 0 if it never does.
      *
      * <p>A range is a download if it starts within the first slice, and either is open-ended or
      * covers nine tenths of the file. Browsers play a video with {@code bytes=0-}. If the video's
@@ -68,12 +75,12 @@ final class Slicing {
         if (fields.contains(PeerRequestInfo.NAME)
                 && StructuredDictionary.of(fields, PeerRequestInfo.NAME).containsKey(PART)) {
             RangeProbe probe = RangeProbe.of(request);
-            return probe == null ? 0 : maxDownloadBytes(probe.range());
+            return probe == null ? 0 : maxDownloadBytesOfRange(probe.range());
         }
-        return asked == null ? FillTerms.UNLIMITED : maxDownloadBytes(asked);
+        return asked == null ? FillTerms.UNLIMITED : maxDownloadBytesOfRange(asked);
     }
 
-    private static long maxDownloadBytes(String asked) {
+    private static long maxDownloadBytesOfRange(String asked) {
         if (!(ByteRanges.parse(asked, Long.MAX_VALUE) instanceof ByteRanges.Single range)
                 || range.first() >= Slices.MAX_SLICE_BYTES) {
             return 0;
@@ -187,10 +194,14 @@ final class Slicing {
 
     /**
      * Returns whether a second request for the URL might fail. Any query counts, even one that does
-     * not look like a token, because a mistake would break the download.
+     * not look like a token, because a mistake would break the download. The exception is a static
+     * file's {@link #VERSION_QUERY}.
      */
     private static boolean mayBeSingleUse(FillRequest request, Storability.Store response) {
-        return request.key().contains("?") && !Storability.hasStatedLifetime(response.freshness());
+        return request.key().contains("?")
+                && !Storability.hasStatedLifetime(response.freshness())
+                && !(StaticFiles.hasExtension(request.key())
+                        && VERSION_QUERY.matcher(request.head().target()).matches());
     }
 
     /**

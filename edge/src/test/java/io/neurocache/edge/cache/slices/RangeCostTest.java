@@ -276,6 +276,20 @@ class RangeCostTest {
         assertThat(read(0, 10)).contains("; stored");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"_=1", "ver=6.1"})
+    void aSeekInANumberedVideoDoesNotFetchItsStart(String query) throws IOException {
+        path = "/film.mp4?" + query;
+        file.length = 12 * MIB;
+        file.fields = "Last-Modified: Mon, 01 Dec 2025 00:00:00 GMT\r\nContent-Type: video/mp4\r\n";
+        for (int visit = 0; visit < 3; visit++) {
+            read(10 * MIB, 10);
+        }
+
+        assertThat(rangesAtOrigin()).doesNotContain("whole");
+        assertThat(read(10 * MIB, 10)).contains("; hit");
+    }
+
     @Test
     void aPartialResponseShowsThatTheOriginAcceptsRanges() throws IOException {
         file.fields = file.fields.replace("Accept-Ranges: bytes\r\n", "");
