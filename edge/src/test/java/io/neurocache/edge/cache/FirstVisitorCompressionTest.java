@@ -227,6 +227,14 @@ class FirstVisitorCompressionTest {
     }
 
     @Test
+    void anUncacheableResponseKeepsItsStrongTagUnlessItIsAPage() throws IOException {
+        cacheControl = "private";
+
+        assertOriginal(begin("GET").bytes());
+        assertGzipHeaders(begin("GET", "Sec-Fetch-Dest", "document").bytes());
+    }
+
+    @Test
     void aShortBodyIsNotCompressed() throws IOException {
         isChunked = true;
         rest = "end";

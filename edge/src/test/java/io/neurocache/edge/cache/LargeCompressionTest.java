@@ -98,10 +98,13 @@ class LargeCompressionTest {
     @Test
     void eachSliceIsCompressedOnceAndSurvivesRevalidation() throws IOException {
         start(SLICE);
-        assertThat(assertDownload().body().length).isLessThan(LENGTH * 2 / 3);
+        byte[] onTheFly = assertDownload().body();
         int requests = origin.requests().size();
 
-        assertThat(assertDownload().body().length).isLessThan(LENGTH * 2 / 3);
+        assertThat(assertDownload().body())
+                .as("the joined copies")
+                .hasSizeLessThan(LENGTH * 2 / 3)
+                .isNotEqualTo(onTheFly);
         rig.pass(Duration.ofMinutes(2));
         assertDownload();
 

@@ -335,13 +335,15 @@ public final class PassThrough implements OriginListener {
                 && !fields.contains(PeerRequestInfo.NAME)
                 && (!CompressionRules.mayBeCrossSite(fields, exchange.visitor().scheme())
                         || isAnonymous())
-                && (!CompressionRules.hasStrongTag(head.fields()) || isCacheable(head));
+                && (!CompressionRules.hasStrongTag(head.fields())
+                        || "document".equals(fields.first("Sec-Fetch-Dest"))
+                        || isCacheable(head));
     }
 
     /**
      * Returns whether a later request could get this response from the cache, where it would be
-     * compressed. Other responses keep a strong ETag, because WebDAV, S3 and registry clients check
-     * it against the content.
+     * compressed. Other responses keep a strong ETag unless a browser navigates to them, because
+     * WebDAV, S3 and registry clients check it against the content.
      */
     private boolean isCacheable(ResponseHead head) {
         Storability.Reason why = request.judge(head, clock).notStored();

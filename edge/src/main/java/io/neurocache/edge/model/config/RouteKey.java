@@ -336,8 +336,8 @@ public final class RouteKey<T> {
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
     /**
-     * Whether the node compresses responses. Cached responses are compressed once, and pass-through
-     * responses are compressed on the fly.
+     * Whether the node compresses responses. Cached responses get compressed copies. Responses
+     * without such a copy are compressed on the fly.
      */
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 

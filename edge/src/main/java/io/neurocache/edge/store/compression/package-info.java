@@ -1,5 +1,6 @@
 /**
- * Compresses stored responses in the background, and pass-through responses as they are streamed.
+ * Compresses stored responses in the background, and responses without a compressed copy as they
+ * are streamed.
  *
  * <p>Classes in this package are thread-safe unless noted otherwise.
  */
