@@ -418,26 +418,6 @@ class UnfitPagesTest {
     }
 
     @Test
-    void aCrawlerStillConfirmsPagesAfterAnEdit() throws Exception {
-        start(GENERIC + ", prefetch: warm");
-        String menu = "<nav>Home Archive About Contact Weather Tides Ferries Imprint</nav>";
-        answer = _ -> ok(HTML, menu + PAGE);
-        rig.get("/popular", "User-Agent", "Mozilla/5.0");
-        rig.get("/popular", "User-Agent", "Mozilla/5.0");
-        answer = _ -> ok(HTML, menu + PAGE.replace("News", "Latest"));
-        rig.pass(Duration.ofHours(2));
-        for (int i = 0; i < 5; i++) {
-            rig.get("/popular", "User-Agent", "Mozilla/5.0");
-            rig.pass(Duration.ofMinutes(1));
-        }
-        answer = _ -> ok(HTML, menu + "<html><title>Boats</title>The harbor has boats.</html>");
-
-        visit(2, "User-Agent", "ExampleBot");
-
-        assertThat(status("User-Agent", "Mozilla/5.0")).contains("; hit");
-    }
-
-    @Test
     void aCrawlerConfirmsThatAPageWithMarksHasShrunk() throws Exception {
         start("preset: wordpress");
         answer = _ -> ok(MARKED, PAGE + " ".repeat(1_000));

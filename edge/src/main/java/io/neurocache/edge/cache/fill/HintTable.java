@@ -53,8 +53,7 @@ public final class HintTable {
         return null;
     }
 
-    /** Removes the value for a hash, if there is one. */
-    public void remove(long hash) {
+    void remove(long hash) {
         AtomicReferenceArray<@Nullable Entry> table = slots;
         for (int way = 0; table != null && way < WAYS; way++) {
             Entry entry = table.get(slot(hash, way));

@@ -168,9 +168,7 @@ final class Inspection {
             return null;
         }
         if (!isPage() && !(isImage() && isWhole && isReadable())) {
-            var _ =
-                    history.visitorGot(
-                            key, BodyReader.unread(received.fields(), length), isFromReader());
+            history.visitorGot(key, BodyReader.unread(received.fields(), length), isFromReader());
             return null;
         }
         label = null;
@@ -290,14 +288,7 @@ final class Inspection {
             label = Label.of(Reason.UNCONFIRMED);
         } else if (isComplete || body.length == BodyReader.bytesToRead(received.fields())) {
             // Any other response was too slow, for which its visitor may be to blame.
-            boolean isReader = isFromReader() && (!isFromCrawler() || expectsMarks());
-            boolean hadReader = history.hasReader(key);
-            if (history.visitorGot(key, sample, isReader)
-                    && isReader
-                    && hadReader
-                    && mayBeGuestPage) {
-                history.trust(route.site());
-            }
+            history.visitorGot(key, sample, isFromReader() && (!isFromCrawler() || expectsMarks()));
         }
         if (mayBeGuestPage) {
             label = guestLabel(Objects.requireNonNullElseGet(label, this::defectOfVisit), reader);

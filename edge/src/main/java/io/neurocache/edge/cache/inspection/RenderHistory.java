@@ -116,13 +116,6 @@ final class RenderHistory {
         references.put(hash.applyAsLong(LAYOUT + site), Reason.UNCONFIRMED, expiryNanos);
     }
 
-    /** Ends a site's suspicion, because a difference has turned out to be an edit. */
-    synchronized void trust(String site) {
-        if (Reason.UNCONFIRMED.equals(stored(LAYOUT + site))) {
-            references.remove(hash.applyAsLong(LAYOUT + site));
-        }
-    }
-
     private @Nullable Object stored(String key) {
         return references.get(hash.applyAsLong(key), clock.nanoTime());
     }
@@ -138,15 +131,11 @@ final class RenderHistory {
         return doubt == null ? Label.NONE : doubt.defect;
     }
 
-    /**
-     * Records the response to a visitor's request, and whether that was an ordinary reader. Returns
-     * whether it confirms a changed response that the node got just before.
-     */
-    synchronized boolean visitorGot(String key, Sample sample, boolean isReader) {
+    /** Records the response to a visitor's request, and whether that was an ordinary reader. */
+    synchronized void visitorGot(String key, Sample sample, boolean isReader) {
         Doubt doubt = doubtAbout(key);
-        boolean isConfirmed = false;
         if (doubt.nodeVariant != null && doubt.last != null) {
-            isConfirmed = doubt.last.matches(sample.render);
+            boolean isConfirmed = doubt.last.matches(sample.render);
             doubt.disagreements = isConfirmed ? 0 : doubt.disagreements + 1;
             if (isConfirmed) {
                 // Visitors of other variants may replace the URL's reference before the next try.
@@ -158,7 +147,6 @@ final class RenderHistory {
         if (sample.defect.defect() != Reason.INCOMPLETE) {
             setReference(key, new Reference(sample.render, isReader));
         }
-        return isConfirmed;
     }
 
     /** Records that the answer to the node's own request may be stored. */
