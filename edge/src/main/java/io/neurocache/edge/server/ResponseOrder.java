@@ -35,6 +35,9 @@ final class ResponseOrder {
     /** The number of bytes that the large responses, or the others, may send in one turn. */
     static final int TURN_BYTES = 64 << 10;
 
+    /** The bytes that count as progress, so that a trickle cannot keep stalled streams open. */
+    private static final int MIN_PROGRESS_BYTES = 32 << 10;
+
     /** The large responses. The limit on concurrent streams bounds their number. */
     private final List<Place> large = new ArrayList<>();
 
@@ -43,8 +46,11 @@ final class ResponseOrder {
 
     private boolean areLargeLast = true;
 
-    /** When a response that can make others wait has last made progress. */
+    /** When the responses that can make others wait have last made progress. */
     private long progressNanos = System.nanoTime();
+
+    /** The bytes that those responses have sent since then. */
+    private int progressBytes;
 
     /**
      * Returns the place of a new stream, which the caller must close.
@@ -111,17 +117,15 @@ final class ResponseOrder {
             }
         }
 
-        /**
-         * Records that the transport has accepted a part of the response.
-         *
-         * @param hasWaited false if it accepted the part at once, and so had room for others too
-         */
-        void sent(int bytes, boolean hasWaited) {
+        /** Records that the transport has accepted a part of the response. */
+        void sent(int bytes, long nowNanos) {
             if (!isOrdered) {
                 return;
             }
-            if (requested != null && hasWaited) {
-                progressNanos = System.nanoTime();
+            progressBytes += requested == null ? 0 : bytes;
+            if (progressBytes >= MIN_PROGRESS_BYTES) {
+                progressBytes = 0;
+                progressNanos = nowNanos;
             }
             addLead(isLarge ? bytes : -bytes);
             sentBytes += bytes;
@@ -134,7 +138,7 @@ final class ResponseOrder {
 
         /**
          * Returns whether the response may be waiting only because it is not its turn, which is so
-         * if the client has read a prioritized response since the given time.
+         * if the client has made progress on prioritized responses since the given time.
          */
         boolean mayBeWaitingForOthers(long sinceNanos) {
             return progressNanos - sinceNanos > 0;

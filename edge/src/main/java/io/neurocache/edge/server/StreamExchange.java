@@ -3,7 +3,6 @@ package io.neurocache.edge.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
@@ -209,15 +208,9 @@ final class StreamExchange extends BaseExchange {
         // Write even if the memory budget is exceeded. The stream will be reset soon, but it must
         // not skip any bytes before then.
         share.charge(memory);
-        ChannelFuture write = stream.data(data, last);
-        boolean hasToWait = !write.isDone();
         var _ =
-                write.addListener(done -> {
-                    if (done.isSuccess()) {
-                        stream.place.sent(bytes, hasToWait);
-                    }
-                    written(done.isSuccess(), bytes, memory);
-                });
+                stream.data(data, last)
+                        .addListener(done -> written(done.isSuccess(), bytes, memory));
     }
 
     /** Updates the pending byte count and releases the charged memory when a write completes. */
@@ -225,6 +218,9 @@ final class StreamExchange extends BaseExchange {
         pendingBytes -= bytes;
         share.release(memory);
         progressNanos = System.nanoTime();
+        if (isSuccess) {
+            stream.place.sent(bytes, progressNanos);
+        }
         if (!isSuccess && !ended()) {
             // A failed write means that the client has closed this stream.
             stream.close();

@@ -355,6 +355,19 @@ final class PriorityIT {
         }
 
         @Test
+        void aTrickleOfUrgentBytesExcusesNoResponse() throws Exception {
+            client.request(get("/begun", "priority", "u=0"), file("u=7"));
+            client.request(get("/bytes/1", "priority", "u=0"));
+            long queuedNanos = System.nanoTime();
+            client.extendWindow(0, "begun".length() + 1).frames.await(Http2Frames.DATA);
+            assertThat(client.frames.await(Http2Frames.DATA).endsStream()).isTrue();
+
+            sweep(queuedNanos + TestOptions.TIMEOUTS.stalledWrite().toNanos());
+
+            assertThat(server.server.counters().rejected.of(RejectReason.TOO_SLOW)).isOne();
+        }
+
+        @Test
         void aClientThatStopsReadingGetsSmallBuffersAgain() throws Exception {
             client.request(get("/begun"), get("/bytes/" + 2 * SendBuffers.UNBLOCKED_BYTES));
             Channel channel = server.handler.heldConnection();
