@@ -267,7 +267,10 @@ def enlarge_receive_buffer(client):
     def sockets():
         table = Path("/proc/net/udp").read_text().splitlines()[1:]
         names = {f"socket:[{line.split()[9]}]" for line in table}
-        return [int(file.name) for file in Path(f"/proc/{client.process.pid}/fd").iterdir() if file.resolve().name in names]
+        try:
+            return [int(file.name) for file in Path(f"/proc/{client.process.pid}/fd").iterdir() if os.readlink(file) in names]
+        except FileNotFoundError:  # The client is still starting, and has just closed a file.
+            return []
 
     client.wait_until(sockets)
     process = os.pidfd_open(client.process.pid)
