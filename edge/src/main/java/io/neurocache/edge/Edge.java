@@ -10,6 +10,7 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.client.QueueReport;
 import io.neurocache.edge.client.pool.OriginPool;
 import io.neurocache.edge.client.pool.PeerPool;
 import io.neurocache.edge.client.pool.PeerSockets;
@@ -325,6 +326,16 @@ public final class Edge extends EdgeCore {
     /** Returns statistics about the calls to one origin address. */
     public OriginStats originStats(OriginAddress address) {
         return sockets.origins().stats(address);
+    }
+
+    /** Returns the number of calls to an origin that have started and have not ended. */
+    public int activeOriginCalls(OriginAddress address) {
+        return sockets.origins().activeCalls(address);
+    }
+
+    /** Returns the state of the queue for an origin's {@code max-requests}. */
+    public QueueReport originQueue(OriginAddress address) {
+        return sockets.origins().queue(address);
     }
 
     /**

@@ -21,6 +21,8 @@ import io.neurocache.edge.cache.purging.Poller;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.standing.CrowdControl;
+import io.neurocache.edge.cache.standing.Standings;
 import io.neurocache.edge.cache.upstream.DelayWatcher;
 import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.OriginSampler;
@@ -137,6 +139,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
     private final DelayWatcher delays;
+    private final Standings standings;
+    private final CrowdControl crowds;
     private final PageProblems pageProblems;
     private final Invalidator invalidator;
     private final UploadRepair repair;
@@ -277,6 +281,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         allowance,
                         upstreams.origins(),
                         routes::get);
+        standings = new Standings(context.clock(), () -> environment.random().nextLong());
+        crowds = new CrowdControl(standings, responses);
         var features =
                 new Cache.Features(
                         new WritePurges(context.clock(), invalidator, routes::get),
@@ -289,7 +295,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                                         invalidator,
                                         forwarder,
                                         auditor),
-                        List.of(readAhead::requested));
+                        List.of(readAhead::requested),
+                        crowds);
         cache =
                 new Cache(
                         context,
@@ -312,7 +319,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         Consumer<RequestRecord> addToHistory = barrier.around(history::add);
         traffic =
                 new TrafficRecorder(
-                        addToHistory.andThen(safeObservers.starts()),
+                        addToHistory
+                                .andThen(barrier.around(standings::responseStarted))
+                                .andThen(safeObservers.starts()),
                         safeObservers.responses(),
                         counters.bytesToPeers);
         inspector = new CacheInspector(context, objects, fills, failedRefreshes, history);
@@ -354,6 +363,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 cache,
                 fills,
                 upstreams,
+                standings,
+                crowds,
                 responses,
                 objectApi,
                 new ApplicationPurges(
@@ -421,6 +432,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         originRefusals.clear();
         delays.routesReplaced();
         pageProblems.clear();
+        standings.routesReplaced(next);
         upstreams.origins().configure(next.originGroups());
         poller.routesReplaced();
     }

@@ -12,6 +12,7 @@ import io.neurocache.edge.cache.request.OriginLog;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.request.Throttle;
 import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.response.RefusalHandler;
 import io.neurocache.edge.cache.response.Responder;
 import io.neurocache.edge.cache.slices.SliceSource;
 import io.neurocache.edge.cache.slices.SlicedBody;
@@ -156,11 +157,13 @@ public final class Cache {
      * @param interceptor creates the interceptor, which may use the cache's forwarder
      * @param requestObservers see each request of a client after its lookup has started. They run
      *     on the exchange's event loop, and must not block.
+     * @param refusals may take over the requests that a busy origin's queue has turned away
      */
     public record Features(
             ChangeDetector changeDetector,
             Function<Forwarder, Interceptor> interceptor,
-            List<BiConsumer<Exchange, CacheRequest>> requestObservers) {}
+            List<BiConsumer<Exchange, CacheRequest>> requestObservers,
+            RefusalHandler refusals) {}
 
     /**
      * Creates a cache from the given components. The caller remains responsible for closing them.
@@ -193,7 +196,7 @@ public final class Cache {
         var originLog = new OriginLog(clock, history);
         var backoff = new UploadBackoff(cluster);
         var stalePolicy = new StalePolicy(cluster, failedRefreshes, fills, upstreams.origins());
-        this.errors = new CacheErrors(responses, upstreams::self);
+        this.errors = new CacheErrors(responses, upstreams::self, features.refusals());
         this.responder = new Responder(clock, upstreams, allowance);
         this.forwarder =
                 new Forwarder(

@@ -580,7 +580,10 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
             finish(this::retryUpload);
             return;
         }
-        originLog.recordFailure(request, failure);
+        boolean isRefusal = failure.isRefusalOf(exchange.visitor().standing());
+        if (!isRefusal) {
+            originLog.recordFailure(request, failure);
+        }
         StaleResponse held = stale;
         int status = failure.kind().status();
         if (held == null
@@ -589,7 +592,9 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
                 || lookup.isPurged(held.object(), key())
                 || !stalePolicy.takesStale(exchange, request, held.object())) {
             error(failure, status);
-        } else if (stalePolicy.coversOutage(request, held.head(), clock.millis())) {
+        } else if (isRefusal
+                ? stalePolicy.coversRefusal(request, held.object(), clock.millis())
+                : stalePolicy.coversOutage(request, held.head(), clock.millis())) {
             serveStale(CacheStatus.NO_STATUS);
         } else {
             error(failure, StaleIfError.errorStatus(status, held.head().freshness()));
@@ -624,8 +629,10 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     private void error(OriginFailure failure, int status) {
         finish(() -> {
-            exchange.describe(Outcome.LOCAL, failure.origin());
-            errors.originFailed(exchange, failure, status);
+            if (!errors.isTakenOver(exchange, failure, () -> lookAgain(attempts + 1))) {
+                exchange.describe(Outcome.LOCAL, failure.origin());
+                errors.originFailed(exchange, failure, status);
+            }
         });
     }
 

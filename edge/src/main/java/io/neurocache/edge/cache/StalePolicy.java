@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.fill.FailedRefreshes;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -127,6 +128,16 @@ final class StalePolicy {
     boolean coversOutage(CacheRequest request, StoredHead head, long nowMillis) {
         return request.staleIfError()
                 .covers(head.freshnessUnder(cluster.activePurges(), request.key()), nowMillis);
+    }
+
+    /**
+     * Returns whether a response may be served to a client that a busy origin's queue has turned
+     * away. The origin still works, so a response that an edit or a purge has expired may not.
+     */
+    boolean coversRefusal(CacheRequest request, ObjectRef object, long nowMillis) {
+        return !mayBeSoftPurged(request, object)
+                && request.staleIfError()
+                        .mayReplace(Kind.OVERLOADED.status(), object.head().freshness(), nowMillis);
     }
 
     /**

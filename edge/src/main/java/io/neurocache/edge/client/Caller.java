@@ -7,6 +7,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.UrlMap;
 import io.neurocache.edge.model.exchange.Purpose;
+import io.neurocache.edge.model.exchange.Standing;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * this information to share connections fairly and to decide whether a request may be retried.
  *
  * @param client the key that identifies the client in a {@link Budget}
+ * @param standing how the request shares an origin that has reached {@code max-requests}
  * @param login a key for the client's connection if the client uses {@linkplain
  *     #authenticatesConnection connection-based authentication}, or null otherwise. Any origin
  *     connection that carries such a request is reserved for this key.
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Caller(
         Object client,
+        Standing standing,
         @Nullable Object login,
         Purpose purpose,
         @Nullable UrlMap urls,
@@ -43,7 +46,16 @@ public record Caller(
 
     /** Creates a caller for a request of a visitor that does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0, null);
+        this(
+                client,
+                Standing.KNOWN,
+                login,
+                Purpose.VISITOR,
+                null,
+                Duration.ZERO,
+                List.of(),
+                0,
+                null);
     }
 
     /**
@@ -62,7 +74,16 @@ public record Caller(
                         : route.get(RouteKey.RESTART_TIMEOUT);
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
         long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
-        return new Caller(client, login, purpose, urls, restartTimeout, hosts, ttlSeconds, route);
+        return new Caller(
+                client,
+                Standing.KNOWN,
+                login,
+                purpose,
+                urls,
+                restartTimeout,
+                hosts,
+                ttlSeconds,
+                route);
     }
 
     /** Creates a caller for a request that no visitor has caused, without a route's settings. */
@@ -70,10 +91,27 @@ public record Caller(
         return of(EDGE, null, purpose, null, null);
     }
 
+    /** Returns this caller with another standing. Callers are created as known clients. */
+    public Caller withStanding(Standing other) {
+        return other.equals(standing)
+                ? this
+                : new Caller(
+                        client,
+                        other,
+                        login,
+                        purpose,
+                        urls,
+                        restartTimeout,
+                        redirectHosts,
+                        redirectTtlSeconds,
+                        route);
+    }
+
     /** Returns a copy of this caller that does not wait for a restarting origin. */
     public Caller withoutWaiting() {
         return new Caller(
                 client,
+                standing,
                 login,
                 purpose,
                 urls,

@@ -42,7 +42,10 @@ public interface OriginCall {
      */
     default void prioritize(Priority priority) {}
 
-    /** Returns whether the call is waiting for its turn under {@code max-requests}. */
+    /**
+     * Returns whether the call may still be waiting for its turn under {@code max-requests}, on
+     * this node or on a peer.
+     */
     default boolean isQueued() {
         return false;
     }

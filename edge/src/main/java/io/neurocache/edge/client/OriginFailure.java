@@ -1,6 +1,7 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.model.exchange.Standing;
 import java.io.FileNotFoundException;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -45,6 +46,14 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         return "the upstream failed: " + origin + ": " + detail;
     }
 
+    /**
+     * Returns whether a busy origin's queue has turned a request with this standing away in order
+     * to serve others. This says nothing about the origin's health.
+     */
+    public boolean isRefusalOf(Standing standing) {
+        return kind == Kind.CROWDED || (kind == Kind.OVERLOADED && standing.kind().isShared());
+    }
+
     /** The category of a failure, which determines the status code that the client receives. */
     public enum Kind {
         /**
@@ -69,6 +78,11 @@ public record OriginFailure(Kind kind, String origin, String detail) {
          */
         OVERLOADED,
         /**
+         * The queue for {@code max-requests} has sent the request back, because its group is
+         * crowded. This never happens to a {@linkplain Standing#isPatient patient} request.
+         */
+        CROWDED,
+        /**
          * None of the nodes that should hold an uploaded object returned it. The nodes may be down,
          * or a later write may have replaced the object.
          */
@@ -86,7 +100,7 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         public int status() {
             return switch (this) {
                 case TIMEOUT -> 504;
-                case OVERLOADED, ABSENT -> 503;
+                case OVERLOADED, CROWDED, ABSENT -> 503;
                 case UNREACHABLE, UNTRUSTED, CLOSED, MALFORMED, TRUNCATED -> 502;
             };
         }

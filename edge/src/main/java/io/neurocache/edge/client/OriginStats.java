@@ -43,6 +43,8 @@ public final class OriginStats {
         RESET("reset"),
         INVALID("invalid"),
         OVERLOADED("overloaded"),
+        /** The queue for {@code max-requests} turned an unknown client away, which is no error. */
+        SHED("shed"),
         /** The call was canceled before a response arrived. */
         CANCELED("canceled");
 
@@ -60,7 +62,8 @@ public final class OriginStats {
         /** Returns whether this result indicates a problem with the origin or with reaching it. */
         public boolean isError() {
             return switch (this) {
-                case SWITCHED, SUCCESS, REDIRECT, CLIENT_ERROR, MAINTENANCE, CANCELED -> false;
+                case SWITCHED, SUCCESS, REDIRECT, CLIENT_ERROR, MAINTENANCE, SHED, CANCELED ->
+                        false;
                 case SERVER_ERROR, CONNECT, TIMEOUT, RESET, INVALID, OVERLOADED -> true;
             };
         }
@@ -88,6 +91,7 @@ public final class OriginStats {
                 case CLOSED, TRUNCATED -> RESET;
                 case MALFORMED -> INVALID;
                 case OVERLOADED -> OVERLOADED;
+                case CROWDED -> SHED;
             };
         }
     }
@@ -151,12 +155,12 @@ public final class OriginStats {
     }
 
     /**
-     * Returns the number of calls that received a response or failed. Canceled calls are left out,
-     * because they reveal nothing about the origin's health.
+     * Returns the number of calls that received a response or failed. Canceled and shed calls are
+     * left out, because they reveal nothing about the origin's health.
      */
     public long completedCalls() {
         return Stream.of(Result.values())
-                .filter(result -> result != Result.CANCELED)
+                .filter(result -> result != Result.CANCELED && result != Result.SHED)
                 .mapToLong(results::of)
                 .sum();
     }

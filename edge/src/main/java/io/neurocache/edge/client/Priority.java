@@ -1,30 +1,30 @@
 package io.neurocache.edge.client;
 
-import io.neurocache.base.Crawlers;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.exchange.Purpose;
+import io.neurocache.edge.model.exchange.Standing;
 
-/** The order in which queued requests are sent to a busy origin, from first to last. */
+/**
+ * Describes who is waiting for a request that is queued for a busy origin. If several clients share
+ * a fetch, the earliest of their constants applies.
+ */
 public enum Priority {
-    /** A visitor is waiting for the response. Health checks have this priority too. */
+    /** A client that has a share of its own is waiting. Health checks have this priority too. */
     VISITOR,
+    /** Only clients that share by {@linkplain Standing.Kind#isShared kind} are waiting. */
+    STRANGER,
     /** Nobody is waiting for the response. */
-    BACKGROUND,
-    /** A client that identifies itself as a crawler is waiting for the response. */
-    CRAWLER;
+    BACKGROUND;
 
-    /** Returns the priority of a request that is sent for the given purpose. */
-    public static Priority of(Purpose purpose, RequestHead request) {
-        String userAgent = request.fields().first("User-Agent");
+    /** Returns the priority of a request that is sent for the given purpose and client. */
+    public static Priority of(Purpose purpose, Standing standing) {
         return switch (purpose) {
-            case VISITOR, REPLACEMENT, SLICE ->
-                    userAgent != null && Crawlers.matches(userAgent) ? CRAWLER : VISITOR;
-            case HEALTH -> VISITOR;
+            case VISITOR, REPLACEMENT -> standing.kind().isShared() ? STRANGER : VISITOR;
+            case SLICE, HEALTH -> VISITOR;
             default -> BACKGROUND;
         };
     }
 
-    /** Returns whether requests with this priority are sent before those with the other. */
+    /** Returns whether this priority is higher than the other. */
     public boolean precedes(Priority other) {
         return compareTo(other) < 0;
     }

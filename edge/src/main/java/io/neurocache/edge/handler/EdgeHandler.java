@@ -3,6 +3,8 @@ package io.neurocache.edge.handler;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.standing.CrowdControl;
+import io.neurocache.edge.cache.standing.Standings;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
@@ -57,6 +59,8 @@ public final class EdgeHandler implements ExchangeHandler {
     private final Cache cache;
     private final ActiveFills fills;
     private final UpstreamSelector upstreams;
+    private final Standings standings;
+    private final CrowdControl crowds;
 
     private final ObjectApi objectApi;
     private final ApplicationPurges purges;
@@ -78,6 +82,8 @@ public final class EdgeHandler implements ExchangeHandler {
             Cache cache,
             ActiveFills fills,
             UpstreamSelector upstreams,
+            Standings standings,
+            CrowdControl crowds,
             SyntheticResponses responses,
             ObjectApi objectApi,
             ApplicationPurges purges,
@@ -90,7 +96,8 @@ public final class EdgeHandler implements ExchangeHandler {
         this.cache = cache;
         this.fills = fills;
         this.upstreams = upstreams;
-
+        this.standings = standings;
+        this.crowds = crowds;
         this.objectApi = objectApi;
         this.purges = purges;
         this.responses = responses;
@@ -315,6 +322,7 @@ public final class EdgeHandler implements ExchangeHandler {
                         fills.lastNumber());
         Route route = routed.route();
         exchange.routed(route, routed.key());
+        standings.assign(exchange, route);
         boolean isPrivate = active.areUploadsPrivate() && routed.peer() == null;
         if (isPrivate && !mayRead(exchange, routed.key())) {
             return;
@@ -434,6 +442,9 @@ public final class EdgeHandler implements ExchangeHandler {
                             + " public port and present the certificate.");
             return;
         }
+        if (crowds.servesProof(exchange)) {
+            return;
+        }
         String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
                 CacheRequest.ofPage(
@@ -446,6 +457,7 @@ public final class EdgeHandler implements ExchangeHandler {
                         peer);
         exchange.routed(cacheRequest.route(), cacheRequest.key());
         Route route = cacheRequest.route();
+        standings.assign(exchange, route);
         if (upstreams.requests().hasLooped(request)) {
             responses.text(
                     exchange,

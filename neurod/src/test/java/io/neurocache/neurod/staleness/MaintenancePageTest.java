@@ -122,6 +122,17 @@ class MaintenancePageTest {
     }
 
     @Test
+    void theRefusalOfAnotherNodeIsNoMaintenancePage() throws Exception {
+        start(WORDPRESS);
+        String refusal =
+                "Retry-After: 10\r\nCache-Status: NeuroCache; fwd=miss; detail=origin-overloaded";
+
+        answerAll(response(503, refusal, "busy"));
+
+        assertThat(List.of(visit(), visit(), visit())).containsOnly("old");
+    }
+
+    @Test
     void collapsedRequestsAllGetTheMaintenancePage() throws Exception {
         start(WORDPRESS);
         answerAll(CLOSED);

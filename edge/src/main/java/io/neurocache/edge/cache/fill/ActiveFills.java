@@ -151,8 +151,9 @@ public final class ActiveFills {
         StaleResponse stale = request.stale();
         boolean isAlone =
                 stale != null && stale.head().freshness().isNeverFresh() && toFetch.own() == null;
+        // A patient request may stay at the back of a crowded queue, so nobody must join it.
         String key =
-                isAlone || request.attempts() >= MAX_ATTEMPTS
+                isAlone || toFetch.standing().isPatient() || request.attempts() >= MAX_ATTEMPTS
                         ? EXCLUSIVE
                         : sharedKey(toFetch, vary);
         if (key.equals(EXCLUSIVE)) {

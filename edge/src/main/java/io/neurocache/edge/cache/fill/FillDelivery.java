@@ -170,6 +170,7 @@ record FillDelivery(
     void fail(OriginFailure failure) {
         boolean isPurged = isPurged();
         if (failure.kind() == OriginFailure.Kind.OVERLOADED
+                || failure.kind() == OriginFailure.Kind.CROWDED
                 || failure.kind().mayDependOnRequest()) {
             dismissJoined(failure);
         }

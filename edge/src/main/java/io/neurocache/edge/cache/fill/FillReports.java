@@ -125,7 +125,8 @@ public final class FillReports implements FillOutcome.Observer {
      * Earlier failures are added to the history by the waiting requests.
      */
     private void failed(String key, OriginFailure failure, boolean hasBegun) {
-        if (failure.kind() != OriginFailure.Kind.ABSENT) {
+        if (failure.kind() != OriginFailure.Kind.ABSENT
+                && failure.kind() != OriginFailure.Kind.CROWDED) {
             counters.originFailures.increment();
         }
         if (hasBegun) {

@@ -58,7 +58,8 @@ public interface WaitingRequest {
 
     /** Returns the priority with which this request waits for a busy origin. */
     default Priority priority() {
-        return Priority.of(toFetch().purpose(), head());
+        FillRequest fetch = toFetch();
+        return Priority.of(fetch.purpose(), fetch.standing());
     }
 
     /**

@@ -131,11 +131,12 @@ public final class Forwarder {
             OriginListener listener) {
         Caller caller =
                 Caller.of(
-                        exchange.visitor().client(),
-                        PassThrough.login(exchange, request),
-                        request.purpose(),
-                        request.urls(),
-                        request.route());
+                                exchange.visitor().client(),
+                                PassThrough.login(exchange, request),
+                                request.purpose(),
+                                request.urls(),
+                                request.route())
+                        .withStanding(exchange.visitor().standing());
         EventLoop loop = exchange.eventLoop();
         return upstreams.startWrapped(
                 new CallWrapper.Request(
@@ -189,7 +190,8 @@ public final class Forwarder {
                 request,
                 reason,
                 notStored,
-                startNanos);
+                startNanos,
+                () -> forward(exchange, request, reason));
     }
 
     /** Returns whether a request comes from a trusted proxy or directly from a client. */

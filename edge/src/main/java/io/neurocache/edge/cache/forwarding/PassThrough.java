@@ -96,6 +96,7 @@ public final class PassThrough implements OriginListener {
     private final CacheStatus.Reason reason;
     private final Storability.@Nullable Reason notStored;
     private final long startNanos;
+    private final Runnable again;
     private @Nullable OriginCall call;
     private Runnable giveUp = () -> {};
     private @Nullable GzipStream gzip;
@@ -137,6 +138,7 @@ public final class PassThrough implements OriginListener {
      * @param notStored the reason the response is not stored, or null if the request bypasses the
      *     cache
      * @param startNanos when the request started waiting for the origin
+     * @param again forwards the request once more, after a crowded queue has sent it back
      */
     PassThrough(
             EdgeContext context,
@@ -150,7 +152,8 @@ public final class PassThrough implements OriginListener {
             CacheRequest request,
             CacheStatus.Reason reason,
             Storability.@Nullable Reason notStored,
-            long startNanos) {
+            long startNanos,
+            Runnable again) {
         this.clock = context.clock();
         this.counters = context.counters();
         this.upstreams = upstreams;
@@ -164,6 +167,7 @@ public final class PassThrough implements OriginListener {
         this.reason = reason;
         this.notStored = notStored;
         this.startNanos = startNanos;
+        this.again = again;
     }
 
     /**
@@ -547,7 +551,7 @@ public final class PassThrough implements OriginListener {
         ended = true;
         if (responded) {
             exchange.abort(failure.abortCause());
-        } else {
+        } else if (!errors.isTakenOver(exchange, failure, again)) {
             counters.originFailures.increment();
             originLog.recordFailure(request, failure);
             exchange.describe(Outcome.LOCAL, failure.origin());

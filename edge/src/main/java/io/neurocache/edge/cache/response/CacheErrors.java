@@ -25,8 +25,11 @@ public final class CacheErrors {
     /** Supplies the ID of this node. */
     private final IntSupplier self;
 
+    private final RefusalHandler refusals;
+
     /** Creates an instance that builds its errors with the given responses. */
-    public CacheErrors(SyntheticResponses responses, IntSupplier self) {
+    public CacheErrors(SyntheticResponses responses, IntSupplier self, RefusalHandler refusals) {
+        this.refusals = refusals;
         this.responses = responses;
         this.self = self;
     }
@@ -76,6 +79,11 @@ public final class CacheErrors {
     public void unconfirmed(Exchange exchange) {
         responses.unavailable(
                 exchange, "The cluster has not confirmed which version of this object is current.");
+    }
+
+    /** Offers a failed request as described in {@link RefusalHandler#takesOver}. */
+    public boolean isTakenOver(Exchange exchange, OriginFailure failure, Runnable again) {
+        return refusals.takesOver(exchange, failure, again);
     }
 
     /**

@@ -69,7 +69,7 @@ public abstract class ForwardingCall implements OriginCall {
     }
 
     @Override
-    public final boolean isQueued() {
+    public boolean isQueued() {
         return target != null && target.isQueued();
     }
 

@@ -45,7 +45,8 @@ final class PeerUpstream implements Upstream {
     /** Whether the peer may have sent the request to the origin. */
     private boolean mayHaveFetched;
 
-    private boolean isOriginSlow;
+    /** Whether the peer has reported a failure that asking another upstream would only repeat. */
+    private boolean isFinal;
 
     /**
      * Creates an upstream for one peer.
@@ -99,12 +100,12 @@ final class PeerUpstream implements Upstream {
     }
 
     /**
-     * Returns false if the origin has already timed out, or if this is a prefetch that the peer may
-     * already have sent to the origin.
+     * Returns false if the origin has already timed out, if the peer's queue has turned the client
+     * away, or if this is a prefetch that the peer may already have sent to the origin.
      */
     @Override
     public boolean allowsNext() {
-        return !isOriginSlow
+        return !isFinal
                 && !(mayFetch && mayHaveFetched && call.request.caller().purpose().isOptional());
     }
 
@@ -161,12 +162,13 @@ final class PeerUpstream implements Upstream {
 
             if (mayFetch && info == null && mayHaveFetched) {
                 call.hasOriginFailed = true;
-                isOriginSlow = isTimeout;
-                if (isOriginSlow) {
-                    cancel();
-                    fail(Kind.TIMEOUT, "the peer timed out waiting for the origin");
-                    return;
-                }
+            }
+            OriginFailure failure = mayFetch && info == null ? finalFailure(head, isTimeout) : null;
+            if (failure != null) {
+                isFinal = true;
+                cancel();
+                listener.failed(failure);
+                return;
             }
             if (isHandover()) {
                 call.selector.handover.record(info != null);
@@ -187,6 +189,26 @@ final class PeerUpstream implements Upstream {
             } else {
                 passHead(passed, bodyLength, info);
             }
+        }
+
+        /**
+         * Returns the failure that a peer's own error stands for, or null if others may succeed.
+         */
+        private @Nullable OriginFailure finalFailure(ResponseHead error, boolean isTimeout) {
+            if (isTimeout) {
+                return new OriginFailure(
+                        Kind.TIMEOUT, name(), "the peer timed out waiting for the origin");
+            }
+            boolean isCrowded = CacheStatus.hasDetail(error.fields(), CacheStatus.CROWDED);
+            if (!isCrowded && !CacheStatus.hasDetail(error.fields(), CacheStatus.OVERLOADED)) {
+                return null;
+            }
+            var failure =
+                    new OriginFailure(
+                            isCrowded ? Kind.CROWDED : Kind.OVERLOADED,
+                            name(),
+                            "the peer's queue for the origin is crowded");
+            return failure.isRefusalOf(call.request.caller().standing()) ? failure : null;
         }
 
         /**

@@ -8,6 +8,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.ObjectCatalog.Known;
+import io.neurocache.edge.model.config.OriginGroup;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class UpstreamCall extends ForwardingCall {
 
     private boolean isForUpload;
 
+    private boolean isStarted;
     private boolean over;
 
     UpstreamCall(
@@ -132,6 +134,7 @@ public final class UpstreamCall extends ForwardingCall {
                             Kind.ABSENT, request.key(), "no peer is known to have the object"));
             return;
         }
+        isStarted = true;
         var wrapped =
                 new CallWrapper.Request(
                         loop,
@@ -157,6 +160,22 @@ public final class UpstreamCall extends ForwardingCall {
     private OriginCall ask(List<Upstream> sources, OriginListener next) {
         RequestHead toPeers = request.toPeers();
         return ResumingCall.start(sources, toPeers == null ? request.toOrigin() : toPeers, next);
+    }
+
+    /**
+     * Counts a request to a peer as queued, because the peer does not say when it gets a slot.
+     * Canceling that request loses nothing, because the peer finishes a fill that it has sent.
+     */
+    @Override
+    public boolean isQueued() {
+        boolean isAtOrigin = isStarted && request.path().hasReached(FetchPath.Hop.ORIGIN);
+        return isAtOrigin ? super.isQueued() : isLimited();
+    }
+
+    /** Returns whether the fetch needs a slot under {@code max-requests}, here or at a peer. */
+    private boolean isLimited() {
+        OriginGroup origins = request.origins();
+        return origins != null && origins.rules().maxRequests() > 0;
     }
 
     @Override

@@ -38,7 +38,7 @@ record FailedAttempt(
         return switch (kind) {
             case UNREACHABLE, UNTRUSTED -> true;
             case CLOSED, TIMEOUT -> !responseStarted;
-            case MALFORMED, TRUNCATED, OVERLOADED, ABSENT -> false;
+            case MALFORMED, TRUNCATED, OVERLOADED, CROWDED, ABSENT -> false;
         };
     }
 
@@ -51,7 +51,7 @@ record FailedAttempt(
         return switch (kind) {
             case UNREACHABLE, UNTRUSTED, OVERLOADED -> true;
             case CLOSED, TIMEOUT -> !responseStarted && (!requestSent || idempotent);
-            case MALFORMED, TRUNCATED, ABSENT -> false;
+            case MALFORMED, TRUNCATED, CROWDED, ABSENT -> false;
         };
     }
 }

@@ -7,10 +7,12 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
+import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.client.message.S3Signer;
+import io.neurocache.edge.client.pool.RequestLimit.Rejection;
 import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -225,9 +227,14 @@ final class FailoverCall extends PooledCall {
         if (free != null) {
             continueAt(free);
         } else if (transfer.caller().purpose().limit() == Purpose.Limit.YIELDS) {
-            rejectAtLimit("this request does not wait");
+            rejectAtLimit(Kind.OVERLOADED, "this request does not wait");
         } else {
-            slot.await(granted -> continueAt(bestBeside(granted)), this::rejectAtLimit);
+            slot.await(
+                    granted -> continueAt(bestBeside(granted)),
+                    why ->
+                            rejectAtLimit(
+                                    why == Rejection.CROWDED ? Kind.CROWDED : Kind.OVERLOADED,
+                                    why.text));
         }
     }
 
@@ -249,17 +256,25 @@ final class FailoverCall extends PooledCall {
         acquire(false);
     }
 
-    private void rejectAtLimit(String reason) {
+    private void rejectAtLimit(Kind kind, String reason) {
         servers.clear();
         reject(
-                Kind.OVERLOADED,
+                kind,
                 "the origin has reached its limit of %d concurrent requests (max-requests), and %s"
                         .formatted(maxRequests(), reason));
     }
 
     @Override
     public boolean isQueued() {
-        return slot != null && slot.isWaiting();
+        return maxRequests() > 0 && !transfer.isOver() && (slot == null || !slot.isGranted());
+    }
+
+    @Override
+    public void prioritize(Priority priority) {
+        super.prioritize(priority);
+        if (slot != null) {
+            slot.reprioritize();
+        }
     }
 
     private int maxRequests() {
@@ -412,14 +427,17 @@ final class FailoverCall extends PooledCall {
             blame(failedAttempt);
         }
         boolean mayTryNext = prepareRetry(failedAttempt);
-        attemptEnded(
-                isClientError
-                        ? OriginStats.Result.CLIENT_ERROR
-                        : OriginStats.Result.of(failedAttempt.kind()));
+        attemptEnded(isClientError ? OriginStats.Result.CLIENT_ERROR : resultOf(failedAttempt));
         if (mayTryNext) {
             next();
         }
         return mayTryNext;
+    }
+
+    private OriginStats.Result resultOf(FailedAttempt failedAttempt) {
+        return isQueued() && transfer.priority() == Priority.STRANGER
+                ? OriginStats.Result.SHED
+                : OriginStats.Result.of(failedAttempt.kind());
     }
 
     @Override
@@ -595,8 +613,8 @@ final class FailoverCall extends PooledCall {
 
     @Override
     void log(OriginFailure failure) {
-        // Health checks log their own failures.
-        if (!isProbe) {
+        // Health checks log their own failures, and the node's status reports a flood.
+        if (!isProbe && !failure.isRefusalOf(transfer.caller().standing())) {
             context.failures().failed(failure);
         }
     }

@@ -3,7 +3,6 @@ package io.neurocache.edge.client.pool;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.client.OriginOptions.Pooling;
-import io.neurocache.edge.client.Priority;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The transfers that are waiting for a slot in a {@link ConnectionPool} or a {@link RequestLimit}.
- * The queue limits their number and their time, and {@link PoolPolicy#nextInLine} decides which of
- * them goes next. This class is not thread-safe.
+ * The queue limits their number and their time, but does not decide which of them goes next. This
+ * class is not thread-safe.
  */
 final class FairQueue {
     /** A queued transfer's account in the budget, and the timer that limits its wait. */
@@ -32,16 +31,14 @@ final class FairQueue {
      * Adds a transfer, which stays in the queue until it is {@linkplain #remove removed}. This
      * method must be called on the transfer's event loop.
      *
+     * @param owner the key under which the transfer counts. In a full queue, the owner with the
+     *     most transfers loses its oldest one.
      * @param onFull runs if the transfer loses its place because the queue is full. This happens
      *     within this call, or within a later call that adds another transfer.
      * @param onLate runs on the event loop each time the transfer has waited for the timeout
      */
-    void add(Transfer transfer, EventLoop loop, Runnable onFull, Runnable onLate) {
-        // All crawlers count as one client, so that a crawl from many addresses cannot push
-        // visitors out of the queue.
-        boolean isCrawler = transfer.priority() == Priority.CRAWLER;
-        Budget.Account place =
-                places.open(isCrawler ? Priority.CRAWLER : transfer.client(), onFull);
+    void add(Transfer transfer, Object owner, EventLoop loop, Runnable onFull, Runnable onLate) {
+        Budget.Account place = places.open(owner, onFull);
         Future<?> timer =
                 loop.scheduleAtFixedRate(onLate, timeoutNanos, timeoutNanos, TimeUnit.NANOSECONDS);
         waiting.put(transfer, new Waiter(place, timer));

@@ -2,6 +2,7 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.client.pool.RequestLimit.Rejection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,9 +68,9 @@ final class LimitedSlot {
     /**
      * Waits for a slot. Unless the slot is closed first, exactly one callback runs in a later task.
      *
-     * @param onRejected receives the reason why the last queue has rejected the transfer
+     * @param onRejected receives the reason why the wait has ended without a slot
      */
-    void await(Consumer<OriginServer> onGranted, Consumer<String> onRejected) {
+    void await(Consumer<OriginServer> onGranted, Consumer<Rejection> onRejected) {
         isWaiting = true;
         counters.holding.increment();
         candidates.forEach((limit, server) -> {
@@ -85,13 +86,18 @@ final class LimitedSlot {
         });
     }
 
-    private void leave(RequestLimit limit, String reason, Consumer<String> onRejected) {
+    private void leave(RequestLimit limit, Rejection reason, Consumer<Rejection> onRejected) {
         if (candidates.remove(limit) != null) {
-            limit.release(transfer);
-            if (candidates.isEmpty()) {
+            // Another queue would hold a request that could be getting a stale response instead.
+            if (candidates.isEmpty() || reason == Rejection.CROWDED) {
                 onRejected.accept(reason);
             }
         }
+    }
+
+    /** Tells the queues that the transfer's priority has changed. */
+    void reprioritize() {
+        candidates.keySet().forEach(limit -> limit.reprioritize(transfer, loop));
     }
 
     private void hold(RequestLimit limit) {
@@ -106,8 +112,8 @@ final class LimitedSlot {
         checks = loop.scheduleAtFixedRate(check, CHECK_NANOS, CHECK_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    boolean isWaiting() {
-        return isWaiting;
+    boolean isGranted() {
+        return granted != null;
     }
 
     private void stopWaiting() {

@@ -14,6 +14,7 @@ import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
 import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.client.QueueReport;
 import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -227,6 +228,16 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     @Override
     public OriginStats stats(OriginAddress address) {
         return load(address).stats;
+    }
+
+    /** Returns the number of calls to an address that have started and have not ended. */
+    public int activeCalls(OriginAddress address) {
+        return load(address).active();
+    }
+
+    /** Returns the state of the queue for an address's {@code max-requests}. */
+    public QueueReport queue(OriginAddress address) {
+        return calls.limits().report(address);
     }
 
     /** Returns the sum of {@link OriginStats#requests} over all addresses. */

@@ -93,7 +93,7 @@ final class PoolPolicy {
      */
     static <T extends Slots.Holder> @Nullable T nextInLine(Iterable<T> waiting, Slots<T> slots) {
         T next = null;
-        Priority highest = Priority.CRAWLER;
+        Priority highest = Priority.BACKGROUND;
         int fewest = Integer.MAX_VALUE;
         for (T each : waiting) {
             Priority priority = each.priority();

@@ -1,9 +1,14 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Tally;
 import io.neurocache.edge.client.OriginOptions.Pooling;
 import io.neurocache.edge.client.Priority;
+import io.neurocache.edge.client.QueueReport;
+import io.neurocache.edge.client.pool.QueueOrder.Place;
+import io.neurocache.edge.model.exchange.Standing.Kind;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The slots that {@code max-requests} allows at one origin, and the {@link FairQueue} of the
  * transfers that wait for them. A {@link ConnectionPool} cannot enforce this limit, because it sees
- * only one event loop, one server and one protocol. This class is thread-safe.
+ * only one event loop, one server and one protocol. {@link QueueOrder} decides who goes next. This
+ * class is thread-safe.
  *
  * <p>Routes may have different limits for the same origin. A request counts toward the limit of its
  * own route and toward every higher one. A route with a limit of 2 on a site with a limit of 8 thus
@@ -25,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestLimit {
     /**
-     * How many times a transfer may wait for the queue's timeout if its client's other transfers
-     * keep getting slots. The last images of a large page need that long on a slow origin.
+     * How many times a transfer may wait for the queue's timeout if its group is not crowded and
+     * keeps getting slots. The last images of a large page need that long on a slow origin.
      */
     private static final int MAX_TIMEOUTS = 3;
 
@@ -36,20 +42,42 @@ final class RequestLimit {
     /** The state of a transfer that holds a slot or waits for one. */
     private static final class Claim {
         int max;
-        long queuedNanos;
+        Place place;
         int timeouts;
 
-        /** Whether another transfer of this client has got a slot since the last timeout. */
+        /** Whether another transfer of this group has got a slot since the last timeout. */
         boolean hasAdvanced;
 
+        /** Schedules the callback for a granted slot. */
         Runnable onGranted = () -> {};
 
-        Claim(int max) {
+        /** Schedules the callback for the end of a wait without a slot. */
+        Consumer<Rejection> onRejected = _ -> {};
+
+        Claim(int max, Place place) {
             this.max = max;
+            this.place = place;
+        }
+    }
+
+    /** The reasons why a transfer has to stop waiting. */
+    enum Rejection {
+        FULL("the queue is full"),
+        LATE("this request has waited too long for its turn"),
+        CROWDED("too many requests like this one are waiting");
+
+        final String text;
+
+        Rejection(String text) {
+            this.text = text;
         }
     }
 
     private final Slots<Transfer> slots = new Slots<>();
+    private final QueueOrder order = new QueueOrder();
+    private final Tally<Kind> admitted = new Tally<>(Kind.class);
+    private final Tally<Kind> sentBack = new Tally<>(Kind.class);
+    private final Tally<Kind> refused = new Tally<>(Kind.class);
     private final FairQueue queue;
     private final Map<Transfer, Claim> claims = new HashMap<>();
 
@@ -68,10 +96,23 @@ final class RequestLimit {
         if (!hasRoom(max)) {
             return false;
         }
-        claims.put(transfer, new Claim(max));
-        slots.add(transfer);
-        count(max, 1);
+        Claim claim = new Claim(max, order.enter(transfer));
+        claims.put(transfer, claim);
+        admit(claim);
         return true;
+    }
+
+    private void admit(Claim claim) {
+        order.admit(claim.place);
+        slots.add(claim.place.transfer);
+        count(claim.max, 1);
+        tally(admitted, claim.place);
+    }
+
+    private static void tally(Tally<Kind> tally, Place place) {
+        if (place.priority != Priority.BACKGROUND) {
+            tally.count(place.kind);
+        }
     }
 
     /** Returns whether a slot is free, and another one too unless the limit is 1. */
@@ -96,39 +137,89 @@ final class RequestLimit {
             int max,
             EventLoop loop,
             Runnable onGranted,
-            Consumer<String> onRejected) {
-        Claim claim = new Claim(max);
-        claim.queuedNanos = loop.ticker().nanoTime();
+            Consumer<Rejection> onRejected) {
+        Claim claim = new Claim(max, order.enter(transfer));
         claim.onGranted = () -> loop.execute(onGranted);
+        claim.onRejected = why -> loop.execute(() -> onRejected.accept(why));
         claims.put(transfer, claim);
-        Runnable full = () -> loop.execute(() -> onRejected.accept("the queue is full"));
-        Runnable late =
-                () -> {
-                    if (isOverdue(transfer)) {
-                        onRejected.accept("this request has waited too long for its turn");
-                    }
-                };
-        queue.add(transfer, loop, full, late);
+        enqueue(claim, loop);
         // Another event loop may have freed a slot since the caller tried to take one.
-        serveWaiting();
+        if (hasRoom(max)) {
+            serveWaiting();
+        }
     }
 
-    private synchronized boolean isOverdue(Transfer transfer) {
-        if (!queue.contains(transfer)) {
-            return false;
+    private void enqueue(Claim claim, EventLoop loop) {
+        Place place = claim.place;
+        for (Place overtaken : order.queue(place, claim.max, loop.ticker().nanoTime())) {
+            reject(claim(overtaken.transfer), Rejection.CROWDED);
         }
-        Claim claim = claim(transfer);
-        boolean mayStay = claim.hasAdvanced && ++claim.timeouts < MAX_TIMEOUTS;
-        claim.hasAdvanced = false;
-        return !mayStay;
+        Runnable full =
+                () -> {
+                    order.overflowed(place, loop.ticker().nanoTime());
+                    boolean isSentBack = place.isCrowded() && place.mayBeSentBack();
+                    reject(claim, isSentBack ? Rejection.CROWDED : Rejection.FULL);
+                };
+        queue.add(place.transfer, place.owner(), loop, full, () -> checkTimeout(claim));
+    }
+
+    private synchronized void checkTimeout(Claim claim) {
+        if (!queue.contains(claim.place.transfer)) {
+            return;
+        }
+        if (claim.hasAdvanced && !claim.place.isCrowded() && ++claim.timeouts < MAX_TIMEOUTS) {
+            claim.hasAdvanced = false;
+        } else {
+            reject(claim, Rejection.LATE);
+        }
+    }
+
+    private void reject(Claim claim, Rejection why) {
+        tally(why == Rejection.CROWDED ? sentBack : refused, claim.place);
+        release(claim.place.transfer);
+        claim.onRejected.accept(why);
+    }
+
+    /**
+     * Queues a waiting transfer again if its priority has changed. This method must be called on
+     * the transfer's event loop.
+     */
+    synchronized void reprioritize(Transfer transfer, EventLoop loop) {
+        if (queue.contains(transfer) && claim(transfer).place.priority != transfer.priority()) {
+            Claim claim = claim(transfer);
+            queue.remove(transfer);
+            order.leave(claim.place);
+            claim.place = order.enter(transfer);
+            enqueue(claim, loop);
+        }
+    }
+
+    synchronized QueueReport report() {
+        var waiting = new Tally<>(Kind.class);
+        queue.transfers().forEach(each -> tally(waiting, claim(each).place));
+        Map<Kind, QueueReport.Counts> kinds = new EnumMap<>(Kind.class);
+        for (Kind kind : Kind.values()) {
+            kinds.put(
+                    kind,
+                    new QueueReport.Counts(
+                            (int) waiting.of(kind),
+                            admitted.of(kind),
+                            sentBack.of(kind),
+                            refused.of(kind)));
+        }
+        return new QueueReport(kinds, order.crowdingTool());
     }
 
     /** Frees a transfer's slot or its place in the queue. Does nothing if it has neither. */
     synchronized void release(Transfer transfer) {
         Claim claim = claims.remove(transfer);
+        if (claim == null) {
+            return;
+        }
+        order.leave(claim.place);
         if (queue.contains(transfer)) {
             queue.remove(transfer);
-        } else if (claim != null) {
+        } else {
             slots.remove(transfer);
             count(claim.max, -1);
             serveWaiting();
@@ -143,14 +234,15 @@ final class RequestLimit {
     synchronized boolean shed(Transfer holder, long nowNanos) {
         int max = claim(holder).max;
         count(max, -1);
-        Transfer next = nextWithRoom();
+        Place next = nextWithRoom();
         count(max, 1);
         boolean isOwed =
                 next != null
-                        && next.priority() == Priority.VISITOR
-                        && nowNanos - claim(next).queuedNanos >= STARVED_NANOS
+                        && next.priority != Priority.BACKGROUND
+                        && !next.isCrowded()
+                        && nowNanos - next.queuedNanos() >= STARVED_NANOS
                         && slots.heldBy(holder.client())
-                                > slots.heldBy(next.client()) + Slots.few(max);
+                                > slots.heldBy(next.transfer.client()) + Slots.few(max);
         if (isOwed) {
             release(holder);
         }
@@ -175,24 +267,22 @@ final class RequestLimit {
     }
 
     private void serveWaiting() {
-        for (Transfer next = nextWithRoom(); next != null; next = nextWithRoom()) {
-            Claim claim = claim(next);
-            queue.remove(next);
-            slots.add(next);
-            count(claim.max, 1);
-            for (Transfer other : queue.transfers()) {
-                if (other.client().equals(next.client())) {
-                    claim(other).hasAdvanced = true;
-                }
-            }
+        for (Place next = nextWithRoom(); next != null; next = nextWithRoom()) {
+            Claim claim = claim(next.transfer);
+            queue.remove(next.transfer);
+            admit(claim);
+            next.waitingInGroup().forEach(other -> claim(other.transfer).hasAdvanced = true);
             claim.onGranted.run();
         }
     }
 
-    private @Nullable Transfer nextWithRoom() {
-        return PoolPolicy.nextInLine(
-                queue.transfers().stream().filter(each -> hasRoom(claim(each).max)).toList(),
-                slots);
+    private @Nullable Place nextWithRoom() {
+        return QueueOrder.next(
+                queue.transfers().stream()
+                        .map(this::claim)
+                        .filter(each -> hasRoom(each.max))
+                        .map(each -> each.place)
+                        .toList());
     }
 
     /** Returns whether one more request fits under the given limit and under every higher one. */

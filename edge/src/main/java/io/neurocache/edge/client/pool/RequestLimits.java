@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import io.neurocache.edge.client.OriginOptions.Pooling;
+import io.neurocache.edge.client.QueueReport;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
 import java.util.HashMap;
@@ -24,6 +25,11 @@ final class RequestLimits {
 
     RequestLimit of(OriginAddress address) {
         return byAddress.computeIfAbsent(address.withoutPath(), _ -> new RequestLimit(pooling));
+    }
+
+    QueueReport report(OriginAddress address) {
+        RequestLimit limit = byAddress.get(address.withoutPath());
+        return limit == null ? QueueReport.NONE : limit.report();
     }
 
     /** Applies the limits of a new configuration, and forgets the origins that have none. */

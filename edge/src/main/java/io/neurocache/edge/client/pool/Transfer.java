@@ -233,7 +233,7 @@ final class Transfer implements Slots.Holder {
     public Priority priority() {
         Priority known = priority;
         if (known == null) {
-            known = Priority.of(caller.purpose(), head);
+            known = Priority.of(caller.purpose(), caller.standing());
             priority = known;
         }
         return known;

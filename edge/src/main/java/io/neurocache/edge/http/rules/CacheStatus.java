@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 
 /**
@@ -12,6 +13,18 @@ public sealed interface CacheStatus {
 
     /** Indicates that no status code was received from the upstream server. */
     int NO_STATUS = 0;
+
+    /** The detail of a request that a node has refused because it or the origin is too busy. */
+    String OVERLOADED = "origin-overloaded";
+
+    /** The detail with which a node sends a peer's request back from a crowded queue. */
+    String CROWDED = "origin-crowded";
+
+    /** Returns whether any node on a response's path has reported the given detail. */
+    static boolean hasDetail(Fields response, String detail) {
+        String status = response.combined(NAME);
+        return status != null && status.contains(parameter(detail));
+    }
 
     /** Formats this status as an entry for the Cache-Status header. */
     String fieldValue();

@@ -75,9 +75,9 @@ public record StaleIfError(long seconds, boolean isExplicit) {
     /**
      * Returns the status to send when the origin fails and the stored response cannot be served.
      * This is 504 if the response must be revalidated (RFC 9111 §5.2.2.2), and {@code usual}
-     * otherwise.
+     * otherwise. A 503 always stays, because it says that the origin was too busy to be asked.
      */
     public static int errorStatus(int usual, Freshness stored) {
-        return stored.staleForbidden() ? 504 : usual;
+        return stored.staleForbidden() && usual != 503 ? 504 : usual;
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.edge.model.config;
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.CacheStatus;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +50,14 @@ public record OriginRules(
 
     /**
      * Returns whether an origin's response says that the site has been closed on purpose. Such a
-     * response is meant for visitors to see, and does not show that the server is failing.
+     * response is meant for visitors to see, and does not show that the server is failing. The
+     * refusal of another NeuroCache node looks similar, but is not a maintenance page.
      */
     public boolean isMaintenance(ResponseHead response) {
         return showsMaintenance
                 && response.status() == 503
-                && response.fields().contains("Retry-After");
+                && response.fields().contains("Retry-After")
+                && !CacheStatus.hasDetail(response.fields(), CacheStatus.OVERLOADED);
     }
 
     /** The load balancing strategy for choosing among the healthy origins. */

@@ -50,6 +50,9 @@ public interface Exchange {
      */
     Visitor visitor();
 
+    /** Replaces the standing of the {@link #visitor} for all later requests to an origin. */
+    default void setStanding(Standing standing) {}
+
     HttpVersion protocol();
 
     boolean secure();

@@ -33,13 +33,20 @@ public enum Outcome {
     MISS("origin"),
     /** The response came from an origin and was passed through to this client only. */
     PASS("origin"),
-    /** The response had a status of 500 or above, regardless of where it came from. */
+    /** The response had a status of 500 or above, and the request was not {@link #isShed shed}. */
     ERROR("error"),
     /**
      * The node generated the response itself, for example a redirect, a rejection or the result of
      * a write.
      */
     LOCAL("local"),
+    /**
+     * An unknown client was refused with 503, because the origin had reached {@code max-requests}.
+     * This is the purpose of that limit, so it does not count as an error.
+     */
+    REFUSED("local"),
+    /** An unknown browser got the page with which it proves itself while an origin is crowded. */
+    INTERIM("local"),
     /**
      * The response was sent to another node, which counts the original client request in its own
      * statistics.
@@ -91,6 +98,11 @@ public enum Outcome {
      */
     public String group() {
         return group;
+    }
+
+    /** Returns whether the node turned the request away on purpose, to protect a busy origin. */
+    public boolean isShed() {
+        return this == REFUSED || this == INTERIM;
     }
 
     /**

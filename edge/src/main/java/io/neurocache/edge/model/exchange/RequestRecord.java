@@ -17,7 +17,7 @@ public class RequestRecord {
     private final RequestHead sent;
     private final RequestHead request;
     private final HttpVersion protocol;
-    private final Visitor visitor;
+    protected Visitor visitor;
 
     /**
      * The response's status code. It is a {@code short} because an {@code int} would make each
@@ -152,7 +152,8 @@ public class RequestRecord {
         // Do not count the node's own 501 and 505 responses as errors, because port scanners
         // trigger them constantly.
         boolean isUnsupported = source == Outcome.LOCAL && (status == 501 || status == 505);
-        return status >= 500 && source.isFromEndClient() && !isUnsupported ? Outcome.ERROR : source;
+        boolean isError = status >= 500 && source.isFromEndClient() && !source.isShed();
+        return isError && !isUnsupported ? Outcome.ERROR : source;
     }
 
     /**

@@ -42,6 +42,11 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     }
 
     @Override
+    public final void setStanding(Standing standing) {
+        visitor = visitor.withStanding(standing);
+    }
+
+    @Override
     public final void describe(Outcome how, String from) {
         source = source == Outcome.TO_PEER ? source : how;
         upstream = from;
@@ -62,13 +67,18 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     /**
      * Returns the custom error page for a response with this status, or null if the response should
      * be sent unchanged. Errors from an origin are replaced only if the route sets {@code
-     * intercept-errors}. Responses to peers are never replaced.
+     * intercept-errors}. Responses to peers and the interim page are never replaced.
      */
     protected final @Nullable ErrorPage errorPage(int responseStatus) {
-        if (responseStatus < 400 || route == null || source == Outcome.TO_PEER) {
+        if (responseStatus < 400 || route == null) {
             return null;
         }
-        boolean mayReplace = source == Outcome.LOCAL || route.get(RouteKey.INTERCEPT_ERRORS);
+        boolean mayReplace =
+                switch (source) {
+                    case LOCAL, REFUSED -> true;
+                    case TO_PEER, INTERIM -> false;
+                    default -> route.get(RouteKey.INTERCEPT_ERRORS);
+                };
         return mayReplace ? route.errorPage(responseStatus) : null;
     }
 

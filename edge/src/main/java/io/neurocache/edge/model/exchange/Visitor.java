@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the HTTP version with which the request reached the cluster
  * @param id a random request ID, or 0 if the request did not come from a client
  * @param addressFields the {@linkplain FieldKind#ADDRESS address headers} that a trusted proxy sent
+ * @param standing how this request shares an origin that has reached {@code max-requests}
  */
 public record Visitor(
         InetAddress address,
@@ -44,7 +45,8 @@ public record Visitor(
         HttpVersion version,
         ClientCertificate certificate,
         long id,
-        Fields addressFields)
+        Fields addressFields,
+        Standing standing)
         implements RequestValues.Client {
     /**
      * The maximum number of proxies that are recorded. This bounds both the work per request and
@@ -90,7 +92,7 @@ public record Visitor(
             HttpVersion version,
             ClientCertificate certificate,
             long id) {
-        this(address, proxies, scheme, version, certificate, id, Fields.EMPTY);
+        this(address, proxies, scheme, version, certificate, id, Fields.EMPTY, Standing.KNOWN);
     }
 
     /** Creates a visitor that has no request ID or client certificate. */
@@ -117,7 +119,14 @@ public record Visitor(
                 version,
                 ClientCertificate.NONE,
                 0,
-                addressFields.map((name, _) -> reservedValue(name)));
+                addressFields.map((name, _) -> reservedValue(name)),
+                Standing.KNOWN);
+    }
+
+    /** Returns a copy with another standing. */
+    public Visitor withStanding(Standing other) {
+        return new Visitor(
+                address, proxies, scheme, version, certificate, id, addressFields, other);
     }
 
     /**
@@ -138,7 +147,8 @@ public record Visitor(
                 version,
                 certificate,
                 id,
-                all);
+                all,
+                standing);
     }
 
     private static String reservedValue(String name) {
@@ -209,7 +219,8 @@ public record Visitor(
                 id.length() == 2 * Long.BYTES && id.chars().allMatch(HexFormat::isHexDigit)
                         ? HexFormat.fromHexDigitsToLong(id)
                         : 0,
-                addressFieldsOf(request));
+                addressFieldsOf(request),
+                Standing.fromPeer(members));
     }
 
     private static String text(Map<String, Item> members, String name) {
@@ -219,8 +230,13 @@ public record Visitor(
     /** Encodes this visitor as dictionary members for the {@code NeuroCache-Peer} header. */
     public String toPeer() {
         return "for=\"%s\", scheme=\"%s\", version=\"%s\", certified=\"%s\", id=\"%s\""
-                .formatted(
-                        forwardedFor(), scheme, version.number(), certificate.host(), requestId());
+                        .formatted(
+                                forwardedFor(),
+                                scheme,
+                                version.number(),
+                                certificate.host(),
+                                requestId())
+                + standing.toPeer();
     }
 
     /**
@@ -257,7 +273,7 @@ public record Visitor(
         String last = schemes.isEmpty() ? "" : Tokens.lower(schemes.getLast());
         String used = last.equals("https") || last.equals("http") ? last : scheme;
         return new Visitor(
-                client, passed, used, version, certificate, id, addressFieldsOf(request));
+                client, passed, used, version, certificate, id, addressFieldsOf(request), standing);
     }
 
     /**

@@ -78,6 +78,7 @@ public final class RequestHistory {
             }
         } else if (outcome.isFromEndClient()
                 && outcome != Outcome.LOCAL
+                && !outcome.isShed()
                 && !request.key().isEmpty()) {
             add(request.key(), outcome);
             if (request.request().isRead()) {

@@ -88,7 +88,9 @@ class MaxRequestsTest {
                         "X-Forwarded-For",
                         address,
                         "User-Agent",
-                        userAgent);
+                        userAgent,
+                        "Accept",
+                        userAgent.equals(BROWSER) ? "image/*" : "*/*");
         edge.settle();
         return call;
     }
@@ -163,12 +165,12 @@ class MaxRequestsTest {
     /** The larger crawl overflows the queue. */
     @ParameterizedTest
     @CsvSource({"40, true", "40, false", "1100, false"})
-    void crawlersWaitLast(int crawlers, boolean isCached) throws IOException {
+    void aCrawlerWithManyAddressesGetsOneShare(int crawlers, boolean isCached) throws IOException {
         configure(limited("**", 4).with(RouteKey.CACHE, isCached));
         crawl(crawlers);
         List<Call> images = browse(1, "image", 12);
 
-        passMillis(4100);
+        passMillis(7100);
 
         assertThat(images).allMatch(Call::isDone);
         assertThat(countOk(images)).isEqualTo(12);
@@ -176,16 +178,17 @@ class MaxRequestsTest {
     }
 
     @Test
-    void aCrawlersFetchMovesUpWhenAVisitorJoinsIt() throws IOException {
+    void aCrawlersFetchMovesUpWhenAKnownVisitorJoinsIt() throws IOException {
         configure(limited("**", 1));
+        send(1, BROWSER, "logo").get();
         crawl(8);
 
         assertThat(send(1, BROWSER, "old7").get().statusCode()).isEqualTo(200);
-        assertThat(received().subList(0, 2)).containsExactly("old0", "old7");
+        assertThat(received().subList(1, 3)).containsExactly("old0", "old7");
     }
 
     @Test
-    void prefetchesWaitBetweenVisitorsAndCrawlers() throws IOException {
+    void prefetchesWaitForAllClients() throws IOException {
         configure(limited("**", 1));
         List<Call> crawled = crawl(2);
         edge.edge().prefetch(List.of("prefetched"));
@@ -193,7 +196,8 @@ class MaxRequestsTest {
         send(1, BROWSER, "page");
 
         assertThat(countOk(crawled)).isEqualTo(2);
-        assertThat(received()).containsExactly("old0", "page", "prefetched", "old1");
+        passMillis(100);
+        assertThat(received()).containsExactly("old0", "page", "old1", "prefetched");
     }
 
     @ParameterizedTest

@@ -29,9 +29,6 @@ class PoolPolicyTest {
 
         @Override
         public Priority priority() {
-            if (text.contains("crawler")) {
-                return Priority.CRAWLER;
-            }
             return text.contains("background") ? Priority.BACKGROUND : Priority.VISITOR;
         }
 
@@ -107,9 +104,8 @@ class PoolPolicyTest {
                     a a a b   | a b b                    | 1
                     a a a b   | a b c d                  | 2
                     a a a a   | a a                      | 0
-                    a a a a   | b:crawler c:background a | 2
-                    a a a a   | b:crawler a:background   | 1
-                    a a a b   | a:crawler b:crawler      | 1
+                    a a a a   | b:background a           | 1
+                    a a a b   | a:background b:background | 1
                     """)
     void theClientWithTheFewestSlotsIsNext(String holders, String waiting, int expected) {
         List<Request> queue = requests(waiting);

@@ -210,7 +210,13 @@ final class Metrics {
         cache.json(
                 "bytes_other",
                 "Body bytes of error responses and of responses that this node generated itself.",
-                s -> s.total.bytes(List.of(Outcome.ERROR, Outcome.LOCAL)));
+                s ->
+                        s.total.bytes(
+                                List.of(
+                                        Outcome.ERROR,
+                                        Outcome.LOCAL,
+                                        Outcome.REFUSED,
+                                        Outcome.INTERIM)));
         cache.json(
                 "byte_hit_ratio",
                 "Fraction of the bytes served that came from this node's cache.",
@@ -557,8 +563,9 @@ final class Metrics {
         node.counter(
                 "origin_requests{origin,result}",
                 "Requests sent to origins. The result label is a status class such as 2xx,"
-                        + " maintenance for a maintenance page, or the type of failure: connect,"
-                        + " timeout, reset, invalid, overloaded or canceled.",
+                        + " maintenance for a maintenance page, shed for an unknown client that the"
+                        + " queue turned away, or the type of failure: connect, timeout, reset,"
+                        + " invalid, overloaded or canceled.",
                 Sample::originSeries);
         node.counter(
                 "origin_received{origin,purpose}",

@@ -71,11 +71,11 @@ public record SampledRequest(
         LOCAL;
 
         static Kind of(Outcome source, int status) {
-            return switch (status >= 500 ? Outcome.ERROR : source) {
+            return switch (status >= 500 && !source.isShed() ? Outcome.ERROR : source) {
                 case HIT, PEER, STALE -> CACHE;
                 case REVALIDATED, MISS, PASS -> ORIGIN;
                 case ERROR -> ERROR;
-                case LOCAL, TO_PEER, OPERATOR -> LOCAL;
+                case LOCAL, REFUSED, INTERIM, TO_PEER, OPERATOR -> LOCAL;
             };
         }
     }
