@@ -51,6 +51,33 @@ test("the overview names a scraper, blocks it and undoes that", async ({ page, n
     await expect(page.getByRole("main")).not.toContainText("Nothing needs your attention");
 });
 
+test("the overview offers a limit for a flooded origin, and then shows who waits", async ({
+    page,
+    node,
+}) => {
+    let sent = 0;
+    const flood = setInterval(() => {
+        const client = `10.0.${++sent >> 8}.${sent & 255}`;
+        // The requests that are still waiting fail when the node stops.
+        node.visit(`/history/${sent}`, { client, agent: "scraper/1.0" }).catch(() => {});
+    }, 40);
+    try {
+        await page.goto("/ui/overview");
+        const overloaded = page.locator(".problem", { hasText: "more requests than it can serve" });
+        await overloaded.getByRole("button", { name: /^Limit to \d+ requests$/ }).click();
+        await expect(page.getByRole("dialog").locator("ins")).toContainText(["max-requests"]);
+        await button(page, "Apply").click();
+
+        await expect(overloaded).toHaveCount(0);
+        await expect(button(page, "Undo"), "the dialog outlasts its problem").toBeVisible();
+        await expect(
+            page.locator(".problem", { hasText: "has reached max-requests" }),
+        ).toContainText(/mostly "scraper\/1.0" \(.*\d+ waiting/);
+    } finally {
+        clearInterval(flood);
+    }
+});
+
 for (const screen of ["overview", "sites"]) {
     test(`a button on the ${screen} page removes the largest obstacle`, async ({ page, node }) => {
         const obstacle = "The application does not mark its pages as cacheable";

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { setTimeout } from "node:timers/promises";
 
 export const SITE = "shop.example.com";
 
@@ -15,6 +16,10 @@ const PAGES = {
 export class Origin {
     #server = createServer((request, response) => {
         this.requests++;
+        if (request.url.startsWith("/history")) {
+            this.#render().then(() => response.writeHead(200, PRIVATE).end());
+            return;
+        }
         const [status, headers] = PAGES[request.url] ?? [200, SHARED];
         response.writeHead(this.isFailing ? 500 : status, {
             "content-type": "text/html",
@@ -23,6 +28,14 @@ export class Origin {
         });
         response.end(this.textFor(request).padEnd(this.bodyBytes, "x"));
     });
+
+    #lastRender = Promise.resolve();
+
+    /** Renders an expensive page. There is only one worker, which serves ten pages a second. */
+    #render() {
+        this.#lastRender = this.#lastRender.then(() => setTimeout(100));
+        return this.#lastRender;
+    }
 
     isFailing = false;
 

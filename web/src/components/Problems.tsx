@@ -1,8 +1,11 @@
+import type { Change } from "../api/config";
 import { duration, timeBefore } from "../domain/format";
-import { keyOf, kindOf } from "../domain/problems";
+import { keyOf, kindOf, offeredLimit } from "../domain/problems";
+import { shellQuote } from "../domain/shellQuote";
+import { siteName } from "../domain/siteTraffic";
 import { explainQuery } from "../screens/screens";
 import type { FoundFindings } from "../store/findings";
-import { useDisplayedTime } from "../store/hooks";
+import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { linkTo } from "../store/location";
 import type { ShownProblem } from "../store/traffic";
 import { Link } from "./Link";
@@ -17,10 +20,20 @@ interface ProblemsProps {
      * When the most recent problem ended, or null if the loaded events contain no resolved problem.
      */
     lastEndedAt: number | null;
+    /**
+     * Opens the dialog for a change that a problem offers. The caller owns that dialog, because it
+     * must stay open when the change has solved the problem.
+     */
+    onChosen: (change: Change) => void;
+}
+
+interface LimitButtonProps {
+    problem: ShownProblem;
+    onChosen: (change: Change) => void;
 }
 
 /** Lists the current problems, most serious first, each with a suggested next step. */
-export function Problems({ problems, failing, found, lastEndedAt }: ProblemsProps) {
+export function Problems({ problems, failing, found, lastEndedAt, onChosen }: ProblemsProps) {
     const now = useDisplayedTime();
     if (problems.length === 0) {
         if (found.shown.length > 0) return null;
@@ -52,6 +65,31 @@ export function Problems({ problems, failing, found, lastEndedAt }: ProblemsProp
             {kindOf(problem) === "origin-failing" && failing !== null ? (
                 <Link href={linkTo("/explain", explainQuery(failing))}>Explain a failing URL</Link>
             ) : null}
+            <LimitButton problem={problem} onChosen={onChosen} />
         </article>
     ));
+}
+
+/** Shows a button that applies the limit that a problem offers, if it offers one. */
+function LimitButton({ problem, onChosen }: LimitButtonProps) {
+    const canModify = useCanModify();
+    const setting = offeredLimit(problem);
+    if (setting === null) return null;
+    const site = problem.subject;
+    const label = `Limit to ${setting.split("=")[1]} requests`;
+    const change = {
+        title: `${siteName(site)}: ${label}`,
+        effect:
+            "Further requests wait in a queue in which people go before scrapers. " +
+            "WebSockets and long polls count toward the limit for as long as they are open.",
+        query: { site, set: setting },
+        command: `neuroctl site set ${shellQuote(site)} ${setting}`,
+    };
+    return (
+        <div className="buttons">
+            <button type="button" disabled={!canModify} onClick={() => onChosen(change)}>
+                {label}
+            </button>
+        </div>
+    );
 }

@@ -26,7 +26,7 @@ export interface Problem {
  * The sort order of problem kinds, starting with the kinds that affect visitors. Unlisted kinds
  * sort last.
  */
-const ORDER = ["origin-failing", "visitor-errors", "no-leader", "node-down"];
+const ORDER = ["origin-overloaded", "origin-failing", "visitor-errors", "no-leader", "node-down"];
 
 export function kindOf({ id }: Problem): string {
     return id.split(":")[0] ?? id;
@@ -39,6 +39,12 @@ export function kindOf({ id }: Problem): string {
 export function keyOf(problem: Problem): string {
     const { id, message } = problem;
     return kindOf(problem) === "page-personalized" ? `${id} ${message}` : id;
+}
+
+/** Returns the setting that a node offers for an overloaded origin, or null for other problems. */
+export function offeredLimit(problem: Problem): string | null {
+    const setting = /max-requests=\d+$/.exec(problem.hint)?.[0];
+    return kindOf(problem) === "origin-overloaded" ? (setting ?? null) : null;
 }
 
 function problemsOf(metrics: Metrics | null): Problem[] {

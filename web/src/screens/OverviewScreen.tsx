@@ -54,6 +54,7 @@ export function OverviewScreen() {
     const { state, historyStepMs } = useView();
     const happened = useHappenings(state.t, series.windowMs);
     const found = useFindings("");
+    const [change, setChange] = useState<Change | null>(null);
     const first = found.shown[0];
     const shown: Headline =
         headline.tone === "good" && first !== undefined
@@ -90,6 +91,7 @@ export function OverviewScreen() {
                                 }
                                 found={found}
                                 lastEndedAt={happened.find(({ kind }) => kind === "up")?.t ?? null}
+                                onChosen={setChange}
                             />
                         ) : (
                             <p className="calm">
@@ -97,6 +99,7 @@ export function OverviewScreen() {
                             </p>
                         )}
                         <Findings found={found} />
+                        <ChangeDialog change={change} onClose={() => setChange(null)} />
                     </section>
                     <ErrorBoundary what="the pages">
                         {day.traffic === null ? null : <BusiestSites day={day.traffic} />}

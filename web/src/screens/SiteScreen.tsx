@@ -1,7 +1,9 @@
 import { useState } from "react";
 import type { Action } from "../api/actions";
+import type { Change } from "../api/config";
 import { ActionDialog } from "../components/ActionDialog";
 import { Audits, useAudits } from "../components/Audit";
+import { ChangeDialog } from "../components/ChangeDialog";
 import { Findings } from "../components/Findings";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading } from "../components/PanelState";
@@ -176,12 +178,23 @@ function Choice({ label, name, value, choices }: ChoiceProps) {
 
 function CurrentProblems({ found }: { found: FoundFindings }) {
     const { problems } = useService();
-    if (problems.length === 0) return null;
+    const [change, setChange] = useState<Change | null>(null);
     return (
-        <section aria-label="Problems">
-            <h2 className="visually-hidden">Problems</h2>
-            <Problems problems={problems} failing={null} found={found} lastEndedAt={null} />
-        </section>
+        <>
+            {problems.length === 0 ? null : (
+                <section aria-label="Problems">
+                    <h2 className="visually-hidden">Problems</h2>
+                    <Problems
+                        problems={problems}
+                        failing={null}
+                        found={found}
+                        lastEndedAt={null}
+                        onChosen={setChange}
+                    />
+                </section>
+            )}
+            <ChangeDialog change={change} onClose={() => setChange(null)} />
+        </>
     );
 }
 

@@ -19,6 +19,8 @@ record Finding(
     enum Kind {
         VISITOR_ERRORS(Severity.ERROR, 1),
         ORIGIN_FAILING(Severity.ERROR, 1),
+        ORIGIN_OVERLOADED(Severity.ERROR, 2),
+        ORIGIN_CROWDED(Severity.WARNING, 0),
         ORIGIN_CLOCK(Severity.WARNING, 5),
         NODE_REFUSED(Severity.WARNING, 0),
         FORM_REJECTED(Severity.WARNING, 0),

@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A health check that detects a high error rate in responses to clients, failing origins, origins
- * that refuse the node or whose clock is off, refused purges, problems with pages, and cached pages
- * that differ between visitors.
+ * A health check that detects a high error rate in responses to clients, failing or flooded
+ * origins, origins that refuse the node or whose clock is off, refused purges, problems with pages,
+ * and cached pages that differ between visitors.
  */
 final class TrafficCheck {
     /**
@@ -56,6 +56,7 @@ final class TrafficCheck {
                     + " neuroctl cache origins to see which origin it is.";
 
     private final Edge edge;
+    private final FloodCheck floods;
     private final RecentErrors clientErrors = new RecentErrors();
     private final RecentErrors maintenancePages = new RecentErrors();
     private final Map<OriginAddress, RecentErrors> originErrors = new HashMap<>();
@@ -73,6 +74,7 @@ final class TrafficCheck {
 
     TrafficCheck(Edge edge) {
         this.edge = edge;
+        this.floods = new FloodCheck(edge);
     }
 
     /**
@@ -98,6 +100,7 @@ final class TrafficCheck {
         visitors(findings);
         List<OriginRefusals.Refusal> refusals = edge.originRefusals();
         refusals.forEach(refusal -> findings.add(nodeRefused(refusal)));
+        floods.run(findings, ended);
         origins(findings, ended, refusals);
         edge.pageProblems().forEach(problem -> findings.add(describe(problem)));
         edge.personalizedPages().stream()
