@@ -328,9 +328,14 @@ final class Http3RequestStream extends RequestStream {
             }
         }
 
+        /**
+         * Resumes the response unless {@link QuicBuffers} has paused the connection. Any
+         * acknowledgment can make the channel writable, however much output is still unsent, and a
+         * relayed response would add another chunk each time.
+         */
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-            if (channel.isWritable()) {
+            if (isWritable()) {
                 contain(Http3RequestStream.this::writable);
             }
             ctx.fireChannelWritabilityChanged();

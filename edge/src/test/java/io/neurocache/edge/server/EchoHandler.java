@@ -65,6 +65,11 @@ public final class EchoHandler implements ExchangeHandler {
 
     private final List<Exchange> together = new CopyOnWriteArrayList<>();
 
+    /** Returns the oldest request that is waiting for {@link #release}. */
+    Exchange heldExchange() {
+        return held.element();
+    }
+
     /** Returns the connection of the oldest request that is waiting for {@link #release}. */
     Channel heldConnection() {
         return ((BaseExchange) held.element()).connection();

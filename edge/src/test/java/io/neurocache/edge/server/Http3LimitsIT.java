@@ -23,6 +23,8 @@ import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.server.limits.QuicBuffers;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.TestOptions;
@@ -223,6 +225,51 @@ final class Http3LimitsIT {
             TestServer.await("its end", () -> server.handler.broken.get() == 1);
             assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
         }
+    }
+
+    @Test
+    void aResponseIsNotResumedWhileItsConnectionIsPaused() throws Exception {
+        List<Boolean> wasWritable = new CopyOnWriteArrayList<>();
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            Objects.requireNonNull(client.request("/begun")).shutdownOutput().sync();
+            TestServer.await("the request", () -> server.handler.heldCount() == 1);
+            Exchange exchange = server.handler.heldExchange();
+            var stream = (RequestStream) field(exchange, "stream");
+            var buffers = (QuicBuffers) field(stream, "buffers");
+            var listener =
+                    new Exchange.Listener() {
+                        @Override
+                        public void writable() {
+                            wasWritable.add(exchange.isWritable());
+                        }
+
+                        @Override
+                        public void closed(boolean complete) {}
+                    };
+
+            // Simulate unsent output, followed by an acknowledgment that frees some of the window.
+            Runnable backlog =
+                    () -> {
+                        exchange.setListener(listener);
+                        buffers.written(1 << 20);
+                        assertFalse(exchange.isWritable());
+                        Objects.requireNonNull(stream.channel())
+                                .pipeline()
+                                .fireChannelWritabilityChanged();
+                        buffers.canceled(1 << 20);
+                    };
+            exchange.eventLoop().submit(backlog).sync();
+
+            TestServer.await("the end of the pause", () -> !wasWritable.isEmpty());
+            assertThat(wasWritable).containsOnly(true);
+        }
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        var field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 
     @Test
