@@ -152,6 +152,7 @@ public final class ActiveFills {
         boolean isAlone =
                 stale != null && stale.head().freshness().isNeverFresh() && toFetch.own() == null;
         // A patient request may stay at the back of a crowded queue, so nobody must join it.
+        // Its fill also skips the peers, which would send it back again.
         String key =
                 isAlone || toFetch.standing().isPatient() || request.attempts() >= MAX_ATTEMPTS
                         ? EXCLUSIVE

@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
  * combination of an address and a user agent, of which only a keyed hash is stored.
  *
  * <p>The table has a fixed size of 2 MiB, and an entry expires an hour after it was last recorded.
- * A client never displaces one with a higher level, so a flood of invented clients cannot make the
- * table forget real visitors.
+ * A new client replaces the lowest of eight entries, so clients that have only been asked for a
+ * proof hardly ever displace a visitor. One address can occupy at most 128 entries, however many
+ * user agents it invents.
  *
  * <p>This class takes no locks. If two threads record clients in the same slot at the same time,
  * one of the clients is forgotten, and may be asked to prove itself again.
@@ -21,6 +22,12 @@ final class KnownClients {
 
     /** The number of adjacent slots in which a client may be stored. */
     private static final int WAYS = 8;
+
+    /**
+     * The number of places, with {@link #WAYS} slots each, in which an address's clients are
+     * stored.
+     */
+    private static final int PLACES_PER_ADDRESS = 16;
 
     private static final int LIFETIME_MINUTES = 60;
 
@@ -61,7 +68,10 @@ final class KnownClients {
      * @param address the client's address or IPv6 network
      */
     long keyOf(Object address, String userAgent) {
-        return Hashes.mix(Hashes.mix(seed + address.hashCode()) + userAgent.hashCode());
+        long ofAddress = Hashes.mix(seed + address.hashCode());
+        long ofClient = Hashes.mix(ofAddress + userAgent.hashCode());
+        long place = Hashes.mix(ofAddress + (ofClient & (PLACES_PER_ADDRESS - 1)));
+        return (ofClient & FINGERPRINT_MASK) | (place & ~FINGERPRINT_MASK);
     }
 
     Level levelOf(long key) {
@@ -75,8 +85,7 @@ final class KnownClients {
         long minute = minute();
         int slot = slotFor(key, minute);
         long old = entries.get(slot);
-        Level oldLevel = levelAt(minute, old);
-        if (level.isAtLeast(oldLevel)) {
+        if (!belongsTo(key, old) || level.isAtLeast(levelAt(minute, old))) {
             long entry = (key & FINGERPRINT_MASK) | (minute << LEVEL_BITS) | bitsOf(level);
             if (entry != old) {
                 entries.set(slot, entry);

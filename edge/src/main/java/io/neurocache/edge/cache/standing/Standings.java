@@ -105,9 +105,10 @@ public final class Standings {
     }
 
     /**
-     * Learns from a response that has just started. A client becomes known when it gets a style
-     * sheet or an image, or when it gets any content after its proof. Asking for such a file is not
-     * enough, because a scraper can send any {@code Accept} header with its request for a page.
+     * Learns from a response that has just started. A client becomes known when it asks for a style
+     * sheet or an image and gets something other than a page, or when it gets any content after its
+     * proof. Asking is not enough, because a scraper can send any {@code Accept} header with its
+     * requests for pages.
      */
     public void responseStarted(RequestRecord response) {
         if (!isOn()

@@ -435,7 +435,7 @@ final class FailoverCall extends PooledCall {
     }
 
     private OriginStats.Result resultOf(FailedAttempt failedAttempt) {
-        return isQueued() && transfer.priority() == Priority.STRANGER
+        return failedAttempt.kind().isRefusalOf(transfer.caller().standing())
                 ? OriginStats.Result.SHED
                 : OriginStats.Result.of(failedAttempt.kind());
     }

@@ -85,25 +85,25 @@ final class PoolPolicy {
     }
 
     /**
-     * Returns the next request to serve, or null if none is waiting. Among the requests with the
-     * highest priority, it is the oldest one of the clients that hold the fewest slots. This method
-     * takes linear time.
+     * Returns the next request to serve, or null if none is waiting. It is the oldest one of the
+     * clients that hold the fewest slots, but background requests go last. This method takes linear
+     * time.
      *
      * @param waiting the waiting requests, oldest first
      */
     static <T extends Slots.Holder> @Nullable T nextInLine(Iterable<T> waiting, Slots<T> slots) {
         T next = null;
-        Priority highest = Priority.BACKGROUND;
+        boolean isNextWanted = false;
         int fewest = Integer.MAX_VALUE;
         for (T each : waiting) {
-            Priority priority = each.priority();
+            boolean isWanted = each.priority() != Priority.BACKGROUND;
             int held = slots.heldBy(each.client());
-            if (priority.precedes(highest) || (priority == highest && held < fewest)) {
+            if (isWanted == isNextWanted ? held < fewest : isWanted) {
                 next = each;
-                highest = priority;
+                isNextWanted = isWanted;
                 fewest = held;
             }
-            if (held == 0 && priority == Priority.VISITOR) {
+            if (held == 0 && isWanted) {
                 break;
             }
         }

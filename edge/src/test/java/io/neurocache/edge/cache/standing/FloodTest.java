@@ -61,13 +61,15 @@ class FloodTest {
     private static void answer(Conversation.Request request, Conversation with) throws IOException {
         String target = request.target();
         boolean isSheet = target.endsWith(".css");
-        with.pause(isSheet ? Duration.ZERO : RENDER);
+        String folder = target.split("/", -1)[1];
+        with.pause(isSheet ? Duration.ZERO : RENDER.multipliedBy(folder.equals("report") ? 30 : 1));
         String lifetime =
-                isSheet
-                        ? "max-age=600"
-                        : target.startsWith("/article")
-                                ? "max-age=1, stale-if-error=600"
-                                : "no-store";
+                switch (folder) {
+                    case "site.css" -> "max-age=600";
+                    case "article" -> "max-age=1, stale-if-error=600";
+                    case "strict" -> "max-age=1, must-revalidate";
+                    default -> "no-store";
+                };
         with.send(
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
@@ -385,6 +387,21 @@ class FloodTest {
                 turnedAway(() -> new Client().begin("GET", "/article/" + page[0]++));
 
         assertThat(isInterim(response)).isTrue();
+    }
+
+    @Test
+    void aKnownVisitorWhoWaitsTooLongGets503EvenIfTheCopyMustBeRevalidated() throws IOException {
+        Client known = new Client().loadSheet("/site.css");
+        known.get("/strict");
+        pass(Duration.ofSeconds(2));
+        IntStream.range(0, 2).forEach(each -> known.begin("GET", "/report/" + each));
+
+        HttpResponse<String> refusal =
+                within(Duration.ofSeconds(11), known.begin("GET", "/strict"));
+
+        assertThat(refusal.statusCode()).isEqualTo(503);
+        assertThat(refusal.headers().map()).containsKey("Retry-After");
+        assertThat(edge.originStats(origin.address()).errors()).isOne();
     }
 
     @Test

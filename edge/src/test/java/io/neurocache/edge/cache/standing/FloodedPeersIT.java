@@ -179,23 +179,23 @@ class FloodedPeersIT {
         Await.promptly(() -> atPeer(kind).waiting() == waiting, () -> atPeer(kind).toString());
     }
 
-    /** Sends scrapers' requests until the condition holds, but lets only a few of them wait. */
-    private void floodUntil(BooleanSupplier condition) {
+    /** Sends a scraper's request every 50 ms until the condition holds. */
+    private void floodUntil(String site, BooleanSupplier condition) {
         long[] lastNanos = {System.nanoTime()};
         Await.promptly(
                 () -> {
                     if (System.nanoTime() - lastNanos[0] > 50_000_000) {
                         lastNanos[0] = System.nanoTime();
-                        scrape();
+                        scrape(site);
                     }
                     return condition.getAsBoolean();
                 },
                 () -> atPeer(Kind.BROWSER).toString());
     }
 
-    private void scrape() {
+    private void scrape(String site) {
         try {
-            new Browser().get(pageOfPeer(), "none");
+            new Browser().get(pageOfPeer(), site);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -205,7 +205,7 @@ class FloodedPeersIT {
     private Browser hintedBrowser(String path, String site) throws Exception {
         Browser browser = new Browser().get(path, site);
         awaitAtPeer(Kind.BROWSER, 1);
-        floodUntil(() -> atPeer(Kind.BROWSER).sentBack() > 0);
+        floodUntil("none", () -> atPeer(Kind.BROWSER).sentBack() > 0);
         Http2Headers hint = browser.response();
         assertThat(hint.status()).hasToString("103");
         assertThat(hint.get("link"))
@@ -249,6 +249,19 @@ class FloodedPeersIT {
         awaitAtPeer(Kind.UNPROVEN, 1);
         release.countDown();
 
+        assertThat(browser.response().status()).hasToString("200");
+    }
+
+    @Test
+    void aLateProofStillHelpsALinkWhoseGroupIsCrowded() throws Exception {
+        Browser browser = hintedBrowser(pageOfPeer(), "cross-site");
+        awaitAtPeer(Kind.UNPROVEN, 1);
+        floodUntil("cross-site", () -> atPeer(Kind.UNPROVEN).sentBack() > 0);
+
+        browser.get(CrowdControl.PROOF, "same-origin");
+
+        awaitAtPeer(Kind.NEWCOMER, 1);
+        release.countDown();
         assertThat(browser.response().status()).hasToString("200");
     }
 

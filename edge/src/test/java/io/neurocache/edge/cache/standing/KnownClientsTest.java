@@ -50,10 +50,20 @@ class KnownClientsTest {
         long newcomer = clients.keyOf(-1, "a");
         clients.record(newcomer, Level.PROVED);
         assertThat(clients.levelOf(newcomer)).isEqualTo(Level.PROVED);
-        assertThat(
-                        keys(1_000_000, 1_000_000)
-                                .filter(key -> clients.levelOf(key) != Level.UNKNOWN)
-                                .count())
-                .isLessThan(1 << 18);
+    }
+
+    @Test
+    void oneAddressCannotFillTheTableWithUserAgents() {
+        keys(0, 10_000).forEach(key -> clients.record(key, Level.KNOWN));
+        nanos.addAndGet(Duration.ofMinutes(5).toNanos());
+
+        IntStream.range(0, 1_000_000)
+                .forEach(each -> clients.record(clients.keyOf(-1, "a" + each), Level.KNOWN));
+
+        assertThat(keys(0, 10_000).filter(key -> clients.levelOf(key) != Level.KNOWN).count())
+                .isLessThan(128);
+        long colleague = clients.keyOf(-1, "b");
+        clients.record(colleague, Level.PROVED);
+        assertThat(clients.levelOf(colleague)).isEqualTo(Level.PROVED);
     }
 }

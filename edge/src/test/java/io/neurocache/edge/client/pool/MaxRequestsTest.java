@@ -167,10 +167,12 @@ class MaxRequestsTest {
     @CsvSource({"40, true", "40, false", "1100, false"})
     void aCrawlerWithManyAddressesGetsOneShare(int crawlers, boolean isCached) throws IOException {
         configure(limited("**", 4).with(RouteKey.CACHE, isCached));
+        send(1, BROWSER, "logo").get();
         crawl(crawlers);
         List<Call> images = browse(1, "image", 12);
 
-        passMillis(7100);
+        // After the first round, the crawler keeps one of the four slots.
+        passMillis(5100);
 
         assertThat(images).allMatch(Call::isDone);
         assertThat(countOk(images)).isEqualTo(12);

@@ -29,6 +29,9 @@ class PoolPolicyTest {
 
         @Override
         public Priority priority() {
+            if (text.contains("stranger")) {
+                return Priority.STRANGER;
+            }
             return text.contains("background") ? Priority.BACKGROUND : Priority.VISITOR;
         }
 
@@ -104,6 +107,7 @@ class PoolPolicyTest {
                     a a a b   | a b b                    | 1
                     a a a b   | a b c d                  | 2
                     a a a a   | a a                      | 0
+                    a a a a   | a b:stranger             | 1
                     a a a a   | b:background a           | 1
                     a a a b   | a:background b:background | 1
                     """)

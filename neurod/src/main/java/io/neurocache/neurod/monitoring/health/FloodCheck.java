@@ -118,7 +118,7 @@ final class FloodCheck {
             String period = seconds == 0 ? "second" : seconds + " seconds";
             return Kind.ORIGIN_CROWDED.about(
                     address.toString(),
-                    "Origin %s has reached max-requests, so unknown clients are being held back."
+                    "Origin %s has reached max-requests, so unknown clients have to wait or are refused."
                             .formatted(address.hostAndPort()),
                     "In the last "
                             + period
@@ -136,8 +136,8 @@ final class FloodCheck {
             List<String> parts = new ArrayList<>();
             addCount(parts, after.admitted() - before.admitted(), "served");
             // The other kinds are queued again, and then count as waiting, served or refused.
-            if (kind == Standing.Kind.BROWSER) {
-                addCount(parts, after.sentBack() - before.sentBack(), "turned back");
+            if (kind == Standing.Kind.BROWSER || kind == Standing.Kind.UNPROVEN) {
+                addCount(parts, after.sentBack() - before.sentBack(), "asked for a proof");
             }
             addCount(parts, after.waiting(), "waiting");
             addCount(parts, after.refused() - before.refused(), "refused");

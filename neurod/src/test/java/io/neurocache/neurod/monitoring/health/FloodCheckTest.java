@@ -105,7 +105,7 @@ class FloodCheckTest {
         assertThat(findings.getLast().hint())
                 .isEqualTo(
                         "In the last 10 seconds on this node: known visitors (20 served); unknown"
-                            + " browsers (30 served, 300 turned back, 5 waiting); tools and"
+                            + " browsers (30 served, 300 asked for a proof, 5 waiting); tools and"
                             + " crawlers, mostly \"curl/8\" (10 served, 7 waiting, 90 refused).");
         for (int second = 0; second < 9; second++) {
             watch.update(report(11));
