@@ -72,7 +72,7 @@ test("the overview offers a limit for a flooded origin, and then shows who waits
         await expect(button(page, "Undo"), "the dialog outlasts its problem").toBeVisible();
         await expect(
             page.locator(".problem", { hasText: "has reached max-requests" }),
-        ).toContainText(/mostly "scraper\/1.0" \(.*\d+ waiting/);
+        ).toContainText(/mostly "scraper" \(.*\d+ waiting/);
     } finally {
         clearInterval(flood);
     }

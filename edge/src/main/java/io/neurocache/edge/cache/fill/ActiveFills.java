@@ -63,7 +63,7 @@ public final class ActiveFills {
      * The number of fills that a request may wait for, without getting a usable response, before it
      * is given a dedicated fill.
      */
-    static final int MAX_ATTEMPTS = 3;
+    public static final int MAX_ATTEMPTS = 3;
 
     /** The key of a fill that other requests cannot join. */
     private static final String EXCLUSIVE = "";
@@ -212,9 +212,11 @@ public final class ActiveFills {
      * because the request may be unable to use the stored response.
      */
     private boolean isStoredMeanwhile(WaitingRequest request) {
-        if (request.attempts() > 0) {
-            return false;
-        }
+        return request.attempts() == 0 && hasNewResponse(request);
+    }
+
+    /** Returns whether the cache has changed since a request's lookup, so that it may now hit. */
+    public boolean hasNewResponse(WaitingRequest request) {
         StaleResponse stale = request.stale();
         if (stale != null) {
             return !stale.object().isCurrent();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class AwaitedProofs {
     private final Map<Client, Set<Wait>> waits = new HashMap<>();
 
+    /** Identifies a browser in the same way as {@link KnownClients} does. */
     private record Client(Object address, String userAgent) {
         static Client of(Exchange exchange) {
             return new Client(

@@ -58,6 +58,10 @@ public final class CrowdControl implements RefusalHandler {
 
     private static final String RETRY_AFTER_SECONDS = "10";
 
+    /**
+     * The page needs no script unless the URL has a fragment. Chromium then treats the {@code
+     * Refresh} header as a jump within the page.
+     */
     private static final byte[] INTERIM_PAGE =
             """
             <!doctype html>
@@ -66,6 +70,7 @@ public final class CrowdControl implements RefusalHandler {
             <meta name="color-scheme" content="light dark">
             <title>One moment</title>
             <link rel="stylesheet" href="%s">
+            <body onload="if (location.hash) location.reload()">
             <p>This site is busy. <a href="">Continue to the page</a></p>
             </html>
             """
@@ -175,7 +180,7 @@ public final class CrowdControl implements RefusalHandler {
         RequestHead request = exchange.request();
         String source =
                 refersToItself(request) ? "repeated" : field(request.fields(), "Sec-Fetch-Site");
-        return new Standing(Kind.UNPROVEN, exchange.visitor().standing().group() + " " + source);
+        return new Standing(Kind.UNPROVEN, exchange.visitor().standing().hasCookies(), source);
     }
 
     private static boolean isNavigation(RequestHead request) {

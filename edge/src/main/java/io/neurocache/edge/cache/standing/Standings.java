@@ -16,6 +16,7 @@ import io.neurocache.edge.model.exchange.Standing.Kind;
 import io.neurocache.edge.model.exchange.Visitor;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class does nothing, and has no table, unless a route has {@code max-requests}.
  */
 public final class Standings {
-    private static final Standing WRITER = new Standing(Kind.WRITER, "");
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
 
     private final SteadyClock clock;
     private final LongSupplier seeds;
@@ -79,29 +80,38 @@ public final class Standings {
         boolean isCrawler = Crawlers.matches(userAgent);
         // Search engines load style sheets too, from so many addresses that each must not count.
         Level level = isCrawler ? Level.UNKNOWN : levelOf(exchange.visitor(), request);
+        boolean hasCookies = fields.contains("Cookie");
         if (level == Level.KNOWN) {
-            return Standing.KNOWN;
+            return new Standing(Kind.KNOWN, hasCookies, "");
         }
         if (!request.isRead()
                 || fields.contains("Authorization")
                 || exchange.requestBodyLength() != 0
                 || !exchange.upgrade().isEmpty()) {
-            return WRITER;
+            return new Standing(Kind.WRITER, hasCookies, "");
         }
         if (isCrawler || !userAgent.startsWith("Mozilla/")) {
-            return new Standing(Kind.TOOL, userAgent);
+            return new Standing(Kind.TOOL, hasCookies, toolName(userAgent));
         }
-        String cookies = fields.contains("Cookie") ? "with cookies" : "without cookies";
         if (level == Level.PROVED) {
-            return new Standing(Kind.NEWCOMER, cookies);
+            return new Standing(Kind.NEWCOMER, hasCookies, "");
         }
         String type = field(fields, "Accept").split("[,;]", 2)[0];
         String mode = field(fields, "Sec-Fetch-Mode");
         return type.equals("text/html") && (mode.isEmpty() || mode.equals("navigate"))
-                ? new Standing(Kind.BROWSER, cookies)
+                ? new Standing(Kind.BROWSER, hasCookies, "")
                 : new Standing(
-                        Kind.RESOURCE,
-                        String.join(" ", cookies, field(fields, "Sec-Fetch-Dest"), type));
+                        Kind.RESOURCE, hasCookies, field(fields, "Sec-Fetch-Dest") + " " + type);
+    }
+
+    /**
+     * Returns a tool's name without its version, so that a scraper cannot form many groups by
+     * varying that. A crawler that starts like a browser names itself further back.
+     */
+    private static String toolName(String userAgent) {
+        return userAgent.startsWith("Mozilla/")
+                ? DIGITS.matcher(userAgent).replaceAll("")
+                : userAgent.split("[/ ]", 2)[0];
     }
 
     /**

@@ -159,15 +159,7 @@ final class PeerUpstream implements Upstream {
             // not recognize this node yet.
             boolean isTimeout = head.status() == 504 && head.fields().contains(CacheStatus.NAME);
             mayHaveFetched = info != null || head.status() == 502 || isTimeout;
-
-            if (mayFetch && info == null && mayHaveFetched) {
-                call.hasOriginFailed = true;
-            }
-            OriginFailure failure = mayFetch && info == null ? finalFailure(head, isTimeout) : null;
-            if (failure != null) {
-                isFinal = true;
-                cancel();
-                listener.failed(failure);
+            if (mayFetch && info == null && endsFetch(head, isTimeout)) {
                 return;
             }
             if (isHandover()) {
@@ -189,6 +181,18 @@ final class PeerUpstream implements Upstream {
             } else {
                 passHead(passed, bodyLength, info);
             }
+        }
+
+        /** Handles a peer's own error, and returns whether it has failed the whole fetch. */
+        private boolean endsFetch(ResponseHead error, boolean isTimeout) {
+            call.hasOriginFailed |= mayHaveFetched;
+            OriginFailure failure = finalFailure(error, isTimeout);
+            if (failure != null) {
+                isFinal = true;
+                cancel();
+                listener.failed(failure);
+            }
+            return failure != null;
         }
 
         /**

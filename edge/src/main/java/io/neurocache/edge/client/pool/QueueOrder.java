@@ -53,14 +53,19 @@ final class QueueOrder {
                     .thenComparingLong(
                             place -> place.group.isCrowded ? -place.number : place.number);
 
-    /** The shares of the kinds, by {@link Kind} or {@link Priority#BACKGROUND}. */
-    private final Map<Object, Share> kinds = new HashMap<>();
+    private final Map<KindKey, Share> kinds = new HashMap<>();
 
     private final Map<GroupKey, Group> groups = new HashMap<>();
     private final Map<Object, Share> clients = new HashMap<>();
     private long lastTurn;
 
-    private record GroupKey(Object kind, Object name) {}
+    /** Identifies a share of the first level. Background requests have no kind. */
+    private record KindKey(@Nullable Kind kind, boolean hasCookies) {
+        static final KindKey BACKGROUND = new KindKey(null, /* hasCookies= */ false);
+    }
+
+    /** Identifies a group by its name if its kind is shared, and otherwise by its client. */
+    private record GroupKey(KindKey ofKind, Object name) {}
 
     /** Counts the requests of a kind, a group or a client that wait or hold a slot. */
     private static final class Share {
@@ -81,6 +86,7 @@ final class QueueOrder {
         }
     }
 
+    /** The requests that take one turn within their kind. */
     private static final class Group {
         final GroupKey key;
         final Share ofKind;
@@ -152,7 +158,7 @@ final class QueueOrder {
 
         /** Returns the key under which the request counts toward the length of the queue. */
         Object owner() {
-            return group.key.kind == Kind.KNOWN ? transfer.client() : group.key.kind;
+            return group.key.ofKind;
         }
     }
 
@@ -165,10 +171,11 @@ final class QueueOrder {
         Kind kind = isPromoted ? Kind.KNOWN : standing.kind();
         var key =
                 priority == Priority.BACKGROUND
-                        ? new GroupKey(priority, transfer.client())
+                        ? new GroupKey(KindKey.BACKGROUND, transfer.client())
                         : new GroupKey(
-                                kind, kind.isShared() ? standing.group() : transfer.client());
-        Share ofKind = kinds.computeIfAbsent(key.kind, this::shareOfKind);
+                                new KindKey(kind, standing.hasCookies()),
+                                kind.isShared() ? standing.group() : transfer.client());
+        Share ofKind = kinds.computeIfAbsent(key.ofKind, this::shareOfKind);
         Group group =
                 groups.computeIfAbsent(key, _ -> new Group(key, ofKind, new Share(1, ++lastTurn)));
         Share ofClient = clients.computeIfAbsent(transfer.client(), _ -> new Share(1, 0));
@@ -182,8 +189,8 @@ final class QueueOrder {
      * Creates the share of a kind, whose turn is next. A new group waits for its turn instead,
      * because there can be any number of new groups.
      */
-    private Share shareOfKind(Object kind) {
-        return new Share(kind == Kind.KNOWN ? KNOWN_WEIGHT : 1, Long.MIN_VALUE + ++lastTurn);
+    private Share shareOfKind(KindKey key) {
+        return new Share(key.kind == Kind.KNOWN ? KNOWN_WEIGHT : 1, Long.MIN_VALUE + ++lastTurn);
     }
 
     /**
@@ -277,7 +284,7 @@ final class QueueOrder {
             group.share.held--;
         }
         if (--group.ofKind.requests == 0) {
-            kinds.remove(group.key.kind);
+            kinds.remove(group.key.ofKind);
         }
         if (--group.share.requests == 0) {
             groups.remove(group.key);
@@ -295,7 +302,7 @@ final class QueueOrder {
     /** Returns the user agent of the longest crowded group of tools, or an empty string. */
     String crowdingTool() {
         return groups.values().stream()
-                .filter(group -> group.isCrowded && group.key.kind == Kind.TOOL)
+                .filter(group -> group.isCrowded && group.key.ofKind.kind == Kind.TOOL)
                 .max(Comparator.comparingInt(group -> group.waiting.size()))
                 .map(group -> group.key.name.toString())
                 .orElse("");

@@ -10,6 +10,8 @@ import java.util.Map;
  * accept that decision. Clients can influence their standing, so it must never grant access to
  * anything.
  *
+ * @param hasCookies whether the request has cookies. Such requests have a share of their own in
+ *     each kind, because signed-in visitors have cookies and most scrapers do not.
  * @param group divides a {@linkplain Kind#isShared shared} kind into groups that take turns, such
  *     as one group for each user agent. It consists of printable ASCII characters other than quotes
  *     and backslashes.
@@ -17,9 +19,9 @@ import java.util.Map;
  *     back, because the node may have a stale response for them, or a way to improve their
  *     standing.
  */
-public record Standing(Kind kind, String group, boolean isPatient) {
+public record Standing(Kind kind, boolean hasCookies, String group, boolean isPatient) {
     /** The standing of all requests to which no limit applies, and of the node's own requests. */
-    public static final Standing KNOWN = new Standing(Kind.KNOWN, "");
+    public static final Standing KNOWN = new Standing(Kind.KNOWN, /* hasCookies= */ false, "");
 
     private static final int MAX_GROUP_CHARS = 256;
 
@@ -61,13 +63,13 @@ public record Standing(Kind kind, String group, boolean isPatient) {
     }
 
     /** Creates the standing of a request that has not been sent back yet. */
-    public Standing(Kind kind, String group) {
-        this(kind, group, /* isPatient= */ false);
+    public Standing(Kind kind, boolean hasCookies, String group) {
+        this(kind, hasCookies, group, /* isPatient= */ false);
     }
 
     /** Returns the same standing for a request that keeps waiting in a crowded group. */
     public Standing patient() {
-        return new Standing(kind, group, /* isPatient= */ true);
+        return new Standing(kind, hasCookies, group, /* isPatient= */ true);
     }
 
     /**
@@ -75,7 +77,10 @@ public record Standing(Kind kind, String group, boolean isPatient) {
      * request is never sent to a peer, so that flag is not encoded.
      */
     String toPeer() {
-        return kind == Kind.KNOWN ? "" : ", standing=\"" + kind + "\", group=\"" + group + "\"";
+        return equals(KNOWN)
+                ? ""
+                : ", standing=\"%s\", group=\"%s\"%s"
+                        .formatted(kind, group, hasCookies ? ", cookies" : "");
     }
 
     /** Decodes the result of {@link #toPeer}. */
@@ -84,7 +89,7 @@ public record Standing(Kind kind, String group, boolean isPatient) {
                 && members.get("group") instanceof StringItem(String group)) {
             for (Kind kind : Kind.values()) {
                 if (kind.name().equals(name)) {
-                    return new Standing(kind, group);
+                    return new Standing(kind, members.containsKey("cookies"), group);
                 }
             }
         }

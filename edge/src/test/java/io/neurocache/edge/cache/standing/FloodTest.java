@@ -54,6 +54,7 @@ class FloodTest {
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(FloodTest::answer));
     private final Random random = new Random(1);
     private final List<Call> scraped = new ArrayList<>();
+    private final List<Client> tried = new ArrayList<>();
     private VirtualEdge edge;
     private int clients;
     private @Nullable Supplier<Call> scraper;
@@ -65,7 +66,7 @@ class FloodTest {
         with.pause(isSheet ? Duration.ZERO : RENDER.multipliedBy(folder.equals("report") ? 30 : 1));
         String lifetime =
                 switch (folder) {
-                    case "site.css" -> "max-age=600";
+                    case "site.css", "lasting" -> "max-age=600";
                     case "article" -> "max-age=1, stale-if-error=600";
                     case "strict" -> "max-age=1, must-revalidate";
                     default -> "no-store";
@@ -196,6 +197,12 @@ class FloodTest {
         throw new AssertionError("every request was served");
     }
 
+    /** Returns a new client, and adds it to {@link #tried}. */
+    private Client newClient() {
+        tried.add(new Client());
+        return tried.getLast();
+    }
+
     private static boolean isInterim(HttpResponse<String> response) {
         return response.headers().firstValue("Refresh").isPresent();
     }
@@ -228,10 +235,9 @@ class FloodTest {
 
     @Test
     void aNewBrowserGetsThroughAfterTheInterimPage() throws IOException {
-        Client[] last = new Client[1];
         floodWithBrowsers();
 
-        HttpResponse<String> interim = turnedAway(() -> (last[0] = new Client()).beginPage());
+        HttpResponse<String> interim = turnedAway(() -> newClient().beginPage());
 
         assertThat(interim.statusCode()).isEqualTo(503);
         assertThat(interim.headers().map())
@@ -241,21 +247,20 @@ class FloodTest {
                 .containsKey("Retry-After")
                 .doesNotContainKey("Set-Cookie");
         assertThat(interim.body()).contains(CrowdControl.PROOF, "<a href=");
-        last[0].loadSheet(CrowdControl.PROOF);
+        tried.getLast().loadSheet(CrowdControl.PROOF);
         for (int page = 0; page < 5; page++) {
-            assertThat(last[0].get("/history/next" + page).statusCode()).isEqualTo(200);
+            assertThat(tried.getLast().get("/history/next" + page).statusCode()).isEqualTo(200);
         }
         assertThat(received()).doesNotContain(CrowdControl.PROOF);
     }
 
     @Test
     void aClientGetsTheInterimPageOnlyOnce() throws IOException {
-        Client[] last = new Client[1];
         floodWithBrowsers();
-        assertThat(isInterim(turnedAway(() -> (last[0] = new Client()).beginPage()))).isTrue();
+        assertThat(isInterim(turnedAway(() -> newClient().beginPage()))).isTrue();
 
         for (int page = 0; page < 5; page++) {
-            assertThat(last[0].get("/history/again" + page).statusCode()).isEqualTo(200);
+            assertThat(tried.getLast().get("/history/again" + page).statusCode()).isEqualTo(200);
         }
     }
 
@@ -319,11 +324,57 @@ class FloodTest {
     void floodsOfWritesOrOfManyToolsLeaveRoomForPeople(String method) throws IOException {
         flood(() ->
                 new Client()
-                        .with("User-Agent", "tool/" + clients)
+                        .with("User-Agent", "tool" + clients)
                         .begin(method, "/history/" + clients));
 
         for (int page = 0; page < 5; page++) {
             assertThat(new Client().get("/history/new" + page).statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void headlessBrowsersThatReuseTheirAddressesLeaveRoomForSignedInVisitorsAndTools()
+            throws IOException {
+        List<Client> botnet = new ArrayList<>();
+        for (int each = 0; each < 1100; each++) {
+            botnet.add(new Client().loadSheet("/site.css"));
+        }
+        Client member = new Client().with("Cookie", "session=1").loadSheet("/site.css");
+        botnet.forEach(each -> scraped.add(each.begin("GET", "/history/" + scraped.size())));
+        flood(() -> botnet.get(scraped.size() % 1100).begin("GET", "/history/" + scraped.size()));
+
+        for (int page = 0; page < 3; page++) {
+            assertThat(member.get("/history/own").statusCode()).isEqualTo(200);
+            assertThat(new Client().send("POST", "/hook").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aToolThatVariesItsVersionIsOneGroup() throws IOException {
+        flood(() -> new Client().with("User-Agent", "Opera/9." + clients).beginPage());
+
+        for (int page = 0; page < 3; page++) {
+            assertThat(new Client().with("User-Agent", "git/2.47").get("/refs").statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aWaitingRequestIsNotRefusedIfItsPageHasBeenStoredMeanwhile() throws IOException {
+        Client known = new Client().loadSheet("/site.css");
+        flood(() -> new Client().with("User-Agent", CRAWLER).beginPage());
+        List<Call> calls = new ArrayList<>();
+        for (int page = 0; page < 4; page++) {
+            calls.add(new Client().with("User-Agent", CRAWLER).begin("GET", "/lasting/" + page));
+        }
+        pass(Duration.ofSeconds(1));
+
+        for (int page = 0; page < 4; page++) {
+            known.get("/lasting/" + page);
+        }
+
+        for (Call call : calls) {
+            assertThat(within(Duration.ofSeconds(11), call).statusCode()).isEqualTo(200);
         }
     }
 

@@ -5,12 +5,14 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginStats.Result;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that an origin gets more requests than it can serve, and estimates how many it can serve
- * at once. An origin counts as overloaded if it struggles while it gets at least twice its usual
- * number of requests. Struggling alone is not enough, because a limit does not help an origin that
- * is broken, and it harms one that holds long polls.
+ * at once. An origin counts as overloaded if it gets at least twice its usual number of requests,
+ * and either fails many of them or is slow and keeps getting slower. A limit would not help an
+ * origin that is merely broken, and it would harm one that has slow endpoints or long polls.
  *
  * <p>The result is only advice for the operator. An instance is confined to the health checks'
  * thread.
@@ -35,7 +37,8 @@ final class OverloadDetector {
     private static final int DEFAULT_LIMIT = 10;
 
     /** The totals of an origin's calls at one moment. */
-    private record Sample(int active, long ended, long failed, Histogram latencies) {}
+    private record Sample(
+            int active, long ended, long failed, long canceled, Histogram latencies) {}
 
     private final Deque<Sample> window = new ArrayDeque<>();
 
@@ -48,6 +51,12 @@ final class OverloadDetector {
     private int usualSeconds;
     private int suggestedLimit;
 
+    /** The state in which the origin became slow, or null if it is not slow. */
+    private @Nullable Slowness slowSince;
+
+    /** The backlog of an origin, and its median latency or NaN if no response has arrived. */
+    private record Slowness(int active, double medianMillis) {}
+
     /**
      * Takes a sample, which must happen once a second.
      *
@@ -56,24 +65,32 @@ final class OverloadDetector {
      *     value stays the same for as long as the overload lasts.
      */
     int update(OriginStats stats, int active) {
-        long failed = stats.errors() + stats.calls(Result.CANCELED);
-        var now = new Sample(active, stats.calls(), failed, stats.latencies());
+        var now =
+                new Sample(
+                        active,
+                        stats.calls(),
+                        stats.errors(),
+                        stats.calls(Result.CANCELED),
+                        stats.latencies());
         window.addLast(now);
         Sample then = window.getFirst();
-        long ended = now.ended - then.ended;
-        long succeeded = ended - (now.failed - then.failed);
-        int growth = active - then.active;
-        Histogram latencies = now.latencies.since(then.latencies);
-        boolean isFailing = ended >= MANY && 3 * succeeded <= 2 * ended;
-        boolean isSlow = latencies.quantileMillis(0.5) >= SLOW_MILLIS;
-
         int seconds = Math.max(1, window.size() - 1);
+        long ended = now.ended - then.ended;
+        long failed = now.failed - then.failed;
+        long canceled = now.canceled - then.canceled;
+        long succeeded = ended - failed - canceled;
+        int growth = active - then.active;
+        double medianMillis = now.latencies.since(then.latencies).quantileMillis(0.5);
+
+        boolean isFailing = ended >= MANY && 3 * failed >= ended;
+        boolean isSlow = medianMillis >= SLOW_MILLIS || (ended >= MANY && 2 * canceled >= ended);
+        boolean isWorsening = trackSlowness(isSlow, new Slowness(active, medianMillis));
         // An origin that rejects its excess at once has few active calls, but keeps serving many.
         boolean isBusy = active >= MANY || (usualSeconds > 0 && succeeded > usualCalls * seconds);
         boolean isInDemand = ended + growth >= 2 * usualCalls * seconds;
-        if (!isBusy || !(isFailing || isSlow)) {
+        if (!isBusy || !isInDemand || !(isFailing || isSlow)) {
             suggestedLimit = 0;
-        } else if (suggestedLimit == 0 && isInDemand && (isFailing || growth >= MANY)) {
+        } else if (suggestedLimit == 0 && (isFailing || isWorsening)) {
             suggestedLimit = limitFor((double) succeeded / seconds);
         }
         if (window.size() > WINDOW_SECONDS) {
@@ -83,6 +100,17 @@ final class OverloadDetector {
             }
         }
         return suggestedLimit;
+    }
+
+    /**
+     * Returns whether the backlog or the latency has grown considerably since the origin became
+     * slow. At an origin that has enough workers, both stop growing once slow calls start to end.
+     */
+    private boolean trackSlowness(boolean isSlow, Slowness now) {
+        Slowness start = Objects.requireNonNullElse(slowSince, now);
+        slowSince = isSlow ? start : null;
+        return now.active >= start.active + start.active / 4 + MANY
+                || now.medianMillis >= 2 * Math.max(start.medianMillis, SLOW_MILLIS);
     }
 
     /** Learns from the oldest second, which is the least likely to be the start of a flood. */

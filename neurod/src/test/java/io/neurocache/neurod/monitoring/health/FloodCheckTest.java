@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FloodCheckTest {
@@ -47,7 +48,7 @@ class FloodCheckTest {
         assertThat(run(60, CALM)).containsOnly(0);
 
         List<Integer> flood = run(15, new Load(10, 4000, 0, 30));
-        assertThat(flood.subList(5, 15)).containsOnly(4);
+        assertThat(flood.subList(7, 15)).containsOnly(4);
         assertThat(run(3600, new Load(10, 15_000, 0, 0))).containsOnly(4);
 
         active = 0;
@@ -88,6 +89,37 @@ class FloodCheckTest {
 
         assertThat(run(120, new Load(10, 30_000, 0, 0))).containsOnly(0);
         assertThat(run(30, new Load(500, 100, 0, 10))).containsOnly(0);
+    }
+
+    @Test
+    void aSlowEndpointThatBecomesPopularIsNoOverloadIfItsLatencyStaysTheSame() {
+        run(60, CALM);
+
+        assertThat(run(3, new Load(3, 250, 0, 8))).containsOnly(0);
+        assertThat(run(120, new Load(8, 3000, 0, 0))).containsOnly(0);
+    }
+
+    @Test
+    void longPollsThatClientsCancelAreNoOverload() {
+        run(60, CALM);
+        run(5, new Load(3, 250, 0, 10));
+
+        for (int second = 0; second < 60; second++) {
+            IntStream.range(0, 10).forEach(_ -> stats.ended(Result.CANCELED));
+            assertThat(run(1, CALM)).containsOnly(0);
+        }
+    }
+
+    @Test
+    void aFixedNumberOfScrapersIsNoticedByTheGrowingLatency() {
+        run(60, CALM);
+        active = 100;
+
+        for (int second = 1; second <= 10; second++) {
+            run(1, new Load(10, second * 1000, 0, 0));
+        }
+
+        assertThat(run(10, new Load(10, 10_000, 0, 0)).getLast()).isPositive();
     }
 
     @Test
