@@ -29,9 +29,9 @@ def check(application, record):
 
 
 @contextmanager
-def chromium(site):
-    """Yields a function that performs one step in Chromium and returns its result."""
-    command = ["node", INSTALLS / "chromium/visitor.js", site]
+def chromium(site, **options):
+    """Yields a function that performs one step in Chromium and returns its result. visitor.js lists the options."""
+    command = ["node", INSTALLS / "chromium/visitor.js", site, json.dumps(options)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         def perform(*step):
             print(json.dumps(step), file=process.stdin, flush=True)

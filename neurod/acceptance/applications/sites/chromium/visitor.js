@@ -1,10 +1,13 @@
 // Lets another program use a site in Chromium. Each line of input is a JSON array with the name of one of Playwright's
-// page methods and its arguments. Each line of output has the result or the error.
+// page methods and its arguments. Each line of output has the result or the error. The command line has the site's URL,
+// and a JSON object that may contain Chromium's arguments and cookies.
 import { createInterface } from "node:readline";
 import { chromium } from "playwright-core";
 
-const browser = await chromium.launch({ executablePath: "/usr/bin/chromium" });
+const { args, cookies = [] } = JSON.parse(process.argv[3]);
+const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args });
 const page = await browser.newPage({ baseURL: process.argv[2] });
+await page.context().addCookies(cookies);
 page.setDefaultTimeout(60_000);
 
 for await (const line of createInterface({ input: process.stdin })) {
