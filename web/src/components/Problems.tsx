@@ -81,7 +81,7 @@ function LimitButton({ problem, onChosen }: LimitButtonProps) {
         title: `${siteName(site)}: ${label}`,
         effect:
             "Further requests wait in a queue in which people go before scrapers. " +
-            "WebSockets and long polls count toward the limit for as long as they are open.",
+            "WebSockets, event streams and long polls hold a slot for as long as they are open.",
         query: { site, set: setting },
         command: `neuroctl site set ${shellQuote(site)} ${setting}`,
     };

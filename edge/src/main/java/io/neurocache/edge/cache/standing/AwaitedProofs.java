@@ -19,15 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class AwaitedProofs {
     private final Map<Client, Set<Wait>> waits = new HashMap<>();
 
-    /** Identifies a browser in the same way as {@link KnownClients} does. */
-    private record Client(Object address, String userAgent) {
-        static Client of(Exchange exchange) {
-            return new Client(
-                    exchange.visitor().client(),
-                    Standings.field(exchange.request().fields(), "User-Agent"));
-        }
-    }
-
     /**
      * Waits for the proof of a request's client. Unless the client disconnects first, exactly one
      * of the callbacks runs on the exchange's event loop, possibly before this method returns.
@@ -52,9 +43,9 @@ final class AwaitedProofs {
         }
     }
 
-    /** Ends the waits of the client that has sent this request for the style sheet. */
-    synchronized void arrived(Exchange proof) {
-        Set<Wait> ofClient = waits.remove(Client.of(proof));
+    /** Ends the waits of a client that has loaded the style sheet. */
+    synchronized void arrived(Client client) {
+        Set<Wait> ofClient = waits.remove(client);
         if (ofClient != null) {
             ofClient.forEach(wait -> wait.exchange.execute(() -> wait.end(wait.onProof)));
         }

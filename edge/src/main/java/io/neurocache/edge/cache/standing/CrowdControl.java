@@ -19,6 +19,9 @@ import io.neurocache.edge.model.exchange.Standing.Kind;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Handles the requests that the queue of {@code max-requests} has sent back from a crowded group,
@@ -44,8 +47,9 @@ public final class CrowdControl implements RefusalHandler {
     /** The path of the empty style sheet with which a browser proves itself. */
     static final String PROOF = "/.well-known/neurocache/proof.css";
 
-    private static final Fields PRELOAD =
-            Fields.of("Link", "<" + PROOF + ">; rel=preload; as=style");
+    /** Matches the requests for the sheet. The query, if any, is the hash code of a user agent. */
+    private static final Pattern PROOF_TARGET =
+            Pattern.compile(Pattern.quote(PROOF) + "(?:\\?(\\p{XDigit}{8}))?");
 
     /**
      * How long a browser has to follow an early hint before the other ways are tried. It needs one
@@ -93,11 +97,21 @@ public final class CrowdControl implements RefusalHandler {
      */
     public boolean servesProof(Exchange exchange) {
         RequestHead request = exchange.request();
-        if (!standings.isOn() || !request.target().equals(PROOF) || !request.isRead()) {
+        if (!standings.isOn() || !request.target().startsWith(PROOF) || !request.isRead()) {
             return false;
         }
-        standings.record(exchange.visitor(), request, Level.PROVED);
-        awaited.arrived(exchange);
+        Matcher target = PROOF_TARGET.matcher(request.target());
+        if (!target.matches()) {
+            return false;
+        }
+        Client client =
+                target.group(1) == null
+                        ? Client.of(exchange)
+                        : new Client(
+                                exchange.visitor().client(),
+                                HexFormat.fromHexDigits(target.group(1)));
+        standings.record(client, Level.PROVED);
+        awaited.arrived(client);
         responses.empty(
                 exchange, 200, Fields.of("Content-Type", "text/css", "Cache-Control", "no-store"));
         return true;
@@ -131,7 +145,7 @@ public final class CrowdControl implements RefusalHandler {
         if (hasProved(exchange)) {
             continueProved(exchange, again);
         } else if (takesHints) {
-            exchange.interim(new ResponseHead(103, PRELOAD));
+            exchange.interim(new ResponseHead(103, preload(exchange)));
             // The request stays impatient, so that a late proof can still help it.
             awaitProof(
                     exchange,
@@ -141,6 +155,15 @@ public final class CrowdControl implements RefusalHandler {
         } else {
             continueUnproven(exchange, unproven(exchange).patient(), again);
         }
+    }
+
+    /**
+     * Returns the header that makes a browser load the sheet. The URL names the navigation's user
+     * agent, because Chromium follows a hint with its real one even if the tab emulates another.
+     */
+    private static Fields preload(Exchange exchange) {
+        String agent = HexFormat.of().toHexDigits(Client.of(exchange).agentHash());
+        return Fields.of("Link", "<" + PROOF + "?" + agent + ">; rel=preload; as=style");
     }
 
     private void awaitProof(Exchange exchange, Duration timeout, Runnable again, Runnable orElse) {
@@ -153,7 +176,7 @@ public final class CrowdControl implements RefusalHandler {
     }
 
     private boolean hasProved(Exchange exchange) {
-        return standings.levelOf(exchange.visitor(), exchange.request()).isAtLeast(Level.PROVED);
+        return standings.levelOf(Client.of(exchange)).isAtLeast(Level.PROVED);
     }
 
     private void continueProved(Exchange exchange, Runnable again) {
@@ -199,7 +222,7 @@ public final class CrowdControl implements RefusalHandler {
                 && ("none".equals(site) || "same-origin".equals(site))
                 && !refersToItself(request)
                 && !request.fields().contains("Cache-Control")
-                && standings.levelOf(exchange.visitor(), request) == Level.UNKNOWN;
+                && standings.levelOf(Client.of(exchange)) == Level.UNKNOWN;
     }
 
     private static boolean refersToItself(RequestHead request) {
@@ -209,7 +232,7 @@ public final class CrowdControl implements RefusalHandler {
     }
 
     private void sendInterimPage(Exchange exchange) {
-        standings.record(exchange.visitor(), exchange.request(), Level.ASKED);
+        standings.record(Client.of(exchange), Level.ASKED);
         exchange.describe(Outcome.INTERIM, "");
         // The route's headers could make the page cacheable, or block its style sheet.
         exchange.changeResponse(_ -> FieldChanges.NONE);
@@ -230,7 +253,7 @@ public final class CrowdControl implements RefusalHandler {
         Fields.Builder fields = busyFields().toBuilder();
         if (exchange.visitor().standing().kind() == Kind.UNPROVEN
                 && isNavigation(exchange.request())) {
-            fields.addAll(PRELOAD);
+            fields.addAll(preload(exchange));
         }
         exchange.describe(Outcome.REFUSED, "");
         responses.text(

@@ -66,10 +66,11 @@ final class KnownClients {
      * Returns the hash that identifies a client in the other methods.
      *
      * @param address the client's address or IPv6 network
+     * @param agentHash the hash code of the client's user agent
      */
-    long keyOf(Object address, String userAgent) {
+    long keyOf(Object address, int agentHash) {
         long ofAddress = Hashes.mix(seed + address.hashCode());
-        long ofClient = Hashes.mix(ofAddress + userAgent.hashCode());
+        long ofClient = Hashes.mix(ofAddress + agentHash);
         long place = Hashes.mix(ofAddress + (ofClient & (PLACES_PER_ADDRESS - 1)));
         return (ofClient & FINGERPRINT_MASK) | (place & ~FINGERPRINT_MASK);
     }

@@ -13,7 +13,6 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.Standing;
 import io.neurocache.edge.model.exchange.Standing.Kind;
-import io.neurocache.edge.model.exchange.Visitor;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -79,7 +78,7 @@ public final class Standings {
         String userAgent = field(fields, "User-Agent");
         boolean isCrawler = Crawlers.matches(userAgent);
         // Search engines load style sheets too, from so many addresses that each must not count.
-        Level level = isCrawler ? Level.UNKNOWN : levelOf(exchange.visitor(), request);
+        Level level = isCrawler ? Level.UNKNOWN : levelOf(Client.of(exchange));
         boolean hasCookies = fields.contains("Cookie");
         if (level == Level.KNOWN) {
             return new Standing(Kind.KNOWN, hasCookies, "");
@@ -133,25 +132,24 @@ public final class Standings {
                 (accepted.startsWith("text/css") || accepted.startsWith("image/"))
                         && (response.status() == 200 || response.status() == 304)
                         && !response.isHtml();
-        if (isFile || levelOf(response.visitor(), request).isAtLeast(Level.PROVED)) {
-            record(response.visitor(), request, Level.KNOWN);
+        Client client = Client.of(response.visitor(), request);
+        if (isFile || levelOf(client).isAtLeast(Level.PROVED)) {
+            record(client, Level.KNOWN);
         }
     }
 
-    Level levelOf(Visitor visitor, RequestHead request) {
+    Level levelOf(Client client) {
         KnownClients table = clients;
-        return table == null ? Level.UNKNOWN : table.levelOf(keyIn(table, visitor, request));
+        return table == null
+                ? Level.UNKNOWN
+                : table.levelOf(table.keyOf(client.address(), client.agentHash()));
     }
 
-    void record(Visitor visitor, RequestHead request, Level level) {
+    void record(Client client, Level level) {
         KnownClients table = clients;
         if (table != null) {
-            table.record(keyIn(table, visitor, request), level);
+            table.record(table.keyOf(client.address(), client.agentHash()), level);
         }
-    }
-
-    private static long keyIn(KnownClients table, Visitor visitor, RequestHead request) {
-        return table.keyOf(visitor.client(), field(request.fields(), "User-Agent"));
     }
 
     /** Returns the first value of a header, or an empty string if the header is missing. */

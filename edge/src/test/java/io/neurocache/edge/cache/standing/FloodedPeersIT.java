@@ -28,6 +28,7 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,9 +66,14 @@ class FloodedPeersIT {
         private final String address =
                 "10.0." + browsers.size() / 256 + "." + browsers.size() % 256;
         private int nextStream = 1;
+        private String userAgent = "Mozilla/5.0 Mobile";
+        private String hinted = "";
 
         Browser() throws IOException {
-            frames = Http2Frames.connect(new InetSocketAddress("127.0.0.1", nodes.get(0).port()));
+            frames =
+                    Http2Frames.connect(
+                            new InetSocketAddress(
+                                    InetAddress.getLoopbackAddress(), nodes.get(0).port()));
             browsers.add(this);
         }
 
@@ -86,7 +92,7 @@ class FloodedPeersIT {
                     "x-forwarded-for",
                     address,
                     "user-agent",
-                    "Mozilla/5.0 Firefox/140.0",
+                    userAgent,
                     "accept",
                     "text/html",
                     "sec-fetch-mode",
@@ -95,6 +101,12 @@ class FloodedPeersIT {
                     site);
             nextStream += 2;
             return this;
+        }
+
+        /** Loads the hinted sheet with another user agent, as a tab does that emulates a phone. */
+        void followHint() throws IOException {
+            userAgent = "Mozilla/5.0 Desktop";
+            get(hinted, "same-origin");
         }
 
         /** Returns the next headers of the first request. */
@@ -208,8 +220,9 @@ class FloodedPeersIT {
         floodUntil("none", () -> atPeer(Kind.BROWSER).sentBack() > 0);
         Http2Headers hint = browser.response();
         assertThat(hint.status()).hasToString("103");
-        assertThat(hint.get("link"))
-                .hasToString("<" + CrowdControl.PROOF + ">; rel=preload; as=style");
+        String link = String.valueOf(hint.get("link"));
+        assertThat(link).startsWith("<" + CrowdControl.PROOF).endsWith(">; rel=preload; as=style");
+        browser.hinted = link.substring(1, link.indexOf('>'));
         return browser;
     }
 
@@ -218,7 +231,7 @@ class FloodedPeersIT {
         String path = pageOfPeer();
         Browser browser = hintedBrowser(path, "cross-site");
 
-        browser.get(CrowdControl.PROOF, "same-origin");
+        browser.followHint();
 
         awaitAtPeer(Kind.NEWCOMER, 1);
         release.countDown();
@@ -258,7 +271,7 @@ class FloodedPeersIT {
         awaitAtPeer(Kind.UNPROVEN, 1);
         floodUntil("cross-site", () -> atPeer(Kind.UNPROVEN).sentBack() > 0);
 
-        browser.get(CrowdControl.PROOF, "same-origin");
+        browser.followHint();
 
         awaitAtPeer(Kind.NEWCOMER, 1);
         release.countDown();
