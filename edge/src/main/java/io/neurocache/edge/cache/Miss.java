@@ -583,8 +583,10 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         boolean isRefusal = failure.isRefusalOf(exchange.visitor().standing());
         if (!isRefusal) {
             originLog.recordFailure(request, failure);
-        } else if (attempts <= ActiveFills.MAX_ATTEMPTS && fills.hasNewResponse(this)) {
-            // Another client has fetched the response while this one was waiting in the queue.
+        } else if (exchange.visitor().standing().isPatient()
+                && attempts <= ActiveFills.MAX_ATTEMPTS
+                && fills.hasNewResponse(this)) {
+            // A patient request joins no fill, so it has missed the one that stored this response.
             retry();
             return;
         }

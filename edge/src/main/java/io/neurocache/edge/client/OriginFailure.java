@@ -51,7 +51,7 @@ public record OriginFailure(Kind kind, String origin, String detail) {
      * to serve others. This says nothing about the origin's health.
      */
     public boolean isRefusalOf(Standing standing) {
-        return kind.isRefusalOf(standing);
+        return kind == Kind.CROWDED || (kind == Kind.OVERLOADED && standing.kind().isShared());
     }
 
     /** The category of a failure, which determines the status code that the client receives. */
@@ -94,11 +94,6 @@ public record OriginFailure(Kind kind, String origin, String detail) {
          */
         public boolean mayDependOnRequest() {
             return this == CLOSED || this == MALFORMED;
-        }
-
-        /** See {@link OriginFailure#isRefusalOf}. */
-        public boolean isRefusalOf(Standing standing) {
-            return this == CROWDED || (this == OVERLOADED && standing.kind().isShared());
         }
 
         /** Returns the status code to send to the client (RFC 9110 §15.6). */

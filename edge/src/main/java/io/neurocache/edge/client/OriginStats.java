@@ -43,7 +43,10 @@ public final class OriginStats {
         RESET("reset"),
         INVALID("invalid"),
         OVERLOADED("overloaded"),
-        /** The queue for {@code max-requests} turned an unknown client away, which is no error. */
+        /**
+         * The queue for {@code max-requests} sent the call back or refused it, so the origin never
+         * saw it.
+         */
         SHED("shed"),
         /** The call was canceled before a response arrived. */
         CANCELED("canceled");

@@ -514,7 +514,7 @@ final class ConnectionPool implements ConnectionOwner {
         long millis = limits.waitTimeout().toMillis();
         Runnable late =
                 () -> reject(transfer, "no connection became available within " + millis + " ms");
-        waiting.add(transfer, transfer.client(), loop, full, late);
+        waiting.add(transfer, loop, full, late);
         makeRoomLater();
     }
 

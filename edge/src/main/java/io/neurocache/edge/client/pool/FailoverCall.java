@@ -435,9 +435,7 @@ final class FailoverCall extends PooledCall {
     }
 
     private OriginStats.Result resultOf(FailedAttempt failedAttempt) {
-        return failedAttempt.kind().isRefusalOf(transfer.caller().standing())
-                ? OriginStats.Result.SHED
-                : OriginStats.Result.of(failedAttempt.kind());
+        return isQueued() ? OriginStats.Result.SHED : OriginStats.Result.of(failedAttempt.kind());
     }
 
     @Override

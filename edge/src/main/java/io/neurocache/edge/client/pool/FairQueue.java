@@ -31,14 +31,12 @@ final class FairQueue {
      * Adds a transfer, which stays in the queue until it is {@linkplain #remove removed}. This
      * method must be called on the transfer's event loop.
      *
-     * @param owner the key under which the transfer counts. In a full queue, the owner with the
-     *     most transfers loses its oldest one.
      * @param onFull runs if the transfer loses its place because the queue is full. This happens
      *     within this call, or within a later call that adds another transfer.
      * @param onLate runs on the event loop each time the transfer has waited for the timeout
      */
-    void add(Transfer transfer, Object owner, EventLoop loop, Runnable onFull, Runnable onLate) {
-        Budget.Account place = places.open(owner, onFull);
+    void add(Transfer transfer, EventLoop loop, Runnable onFull, Runnable onLate) {
+        Budget.Account place = places.open(transfer.client(), onFull);
         Future<?> timer =
                 loop.scheduleAtFixedRate(onLate, timeoutNanos, timeoutNanos, TimeUnit.NANOSECONDS);
         waiting.put(transfer, new Waiter(place, timer));

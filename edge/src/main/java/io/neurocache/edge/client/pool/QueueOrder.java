@@ -4,6 +4,7 @@ import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.model.exchange.Standing;
 import io.neurocache.edge.model.exchange.Standing.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -155,11 +156,6 @@ final class QueueOrder {
         long queuedNanos() {
             return queuedNanos;
         }
-
-        /** Returns the key under which the request counts toward the length of the queue. */
-        Object owner() {
-            return group.key.ofKind;
-        }
     }
 
     /** Registers a request according to its current priority. It must later {@link #leave}. */
@@ -241,12 +237,23 @@ final class QueueOrder {
                         .anyMatch(each -> nowNanos - each.queuedNanos < longestNanos / 2);
     }
 
-    /** Records that a request has lost its place because its kind fills the queue. */
-    void overflowed(Place place, long nowNanos) {
+    /**
+     * Chooses the request that has to leave a full queue, which is the oldest one of the busiest
+     * client of the longest kind. A shared group that overflows the queue is crowded at once.
+     *
+     * @param waiting all waiting requests, oldest first
+     */
+    static Place overflow(List<Place> waiting, long nowNanos) {
+        Place place =
+                Collections.max(
+                        waiting,
+                        Comparator.<Place>comparingInt(each -> each.group.ofKind.requests)
+                                .thenComparingInt(each -> each.ofClient.requests));
         if (place.isShared() && place.group.waiting.size() > MIN_PILE) {
             place.group.isCrowded = true;
             place.group.crowdedNanos = nowNanos;
         }
+        return place;
     }
 
     /**

@@ -10,6 +10,7 @@ import io.neurocache.edge.model.exchange.Standing.Kind;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -154,13 +155,18 @@ final class RequestLimit {
         for (Place overtaken : order.queue(place, claim.max, loop.ticker().nanoTime())) {
             reject(claim(overtaken.transfer), Rejection.CROWDED);
         }
-        Runnable full =
-                () -> {
-                    order.overflowed(place, loop.ticker().nanoTime());
-                    boolean isSentBack = place.isCrowded() && place.mayBeSentBack();
-                    reject(claim, isSentBack ? Rejection.CROWDED : Rejection.FULL);
-                };
-        queue.add(place.transfer, place.owner(), loop, full, () -> checkTimeout(claim));
+        if (queue.isFull()) {
+            List<Place> waiting =
+                    queue.transfers().stream().map(each -> claim(each).place).toList();
+            Place loser = QueueOrder.overflow(waiting, loop.ticker().nanoTime());
+            boolean isSentBack = loser.isCrowded() && loser.mayBeSentBack();
+            reject(claim(loser.transfer), isSentBack ? Rejection.CROWDED : Rejection.FULL);
+        }
+        queue.add(
+                place.transfer,
+                loop,
+                () -> reject(claim, Rejection.FULL),
+                () -> checkTimeout(claim));
     }
 
     private synchronized void checkTimeout(Claim claim) {

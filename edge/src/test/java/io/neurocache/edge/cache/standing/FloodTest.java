@@ -452,7 +452,8 @@ class FloodTest {
 
         assertThat(refusal.statusCode()).isEqualTo(503);
         assertThat(refusal.headers().map()).containsKey("Retry-After");
-        assertThat(edge.originStats(origin.address()).errors()).isOne();
+        assertThat(edge.edge().traffic().total().requests(List.of(Outcome.ERROR))).isOne();
+        assertThat(edge.originStats(origin.address()).errors()).isZero();
     }
 
     @Test
@@ -510,6 +511,22 @@ class FloodTest {
 
         assertThat(known.get("/history/known").statusCode()).isEqualTo(200);
         assertThat(isInterim(scraped.get(10).get())).isTrue();
+    }
+
+    @Test
+    void oneKnownAddressThatFillsTheQueueLosesItsOwnRequests() throws IOException {
+        Client heavy = new Client().loadSheet("/site.css");
+        Client light = new Client().loadSheet("/site.css");
+        List<Call> calls =
+                IntStream.range(0, 6)
+                        .mapToObj(each -> light.begin("GET", "/history/own" + each))
+                        .toList();
+
+        IntStream.range(0, 1100).forEach(each -> heavy.begin("GET", "/history/" + each));
+
+        for (Call call : calls) {
+            assertThat(call.get().statusCode()).isEqualTo(200);
+        }
     }
 
     @Test

@@ -82,7 +82,7 @@ final class FloodCheck {
                         .formatted(site, limit));
     }
 
-    /** Describes the queue of one origin for as long as it turns unknown clients away. */
+    /** Describes the queue of one origin for as long as it turns clients away. */
     static final class QueueWatch {
         private final OriginAddress address;
 
@@ -101,7 +101,6 @@ final class FloodCheck {
             if (finding == null || ++seconds >= REPORT_SECONDS) {
                 boolean isShedding =
                         Stream.of(Standing.Kind.values())
-                                .filter(Standing.Kind::isShared)
                                 .anyMatch(kind -> turnedAway(now, kind) > turnedAway(start, kind));
                 finding = isShedding ? describe(now) : null;
                 start = now;
@@ -118,7 +117,7 @@ final class FloodCheck {
             String period = seconds == 0 ? "second" : seconds + " seconds";
             return Kind.ORIGIN_CROWDED.about(
                     address.toString(),
-                    "Origin %s has reached max-requests, so unknown clients have to wait or are refused."
+                    "Origin %s has reached max-requests, so some clients have to wait or are refused."
                             .formatted(address.hostAndPort()),
                     "In the last "
                             + period

@@ -40,6 +40,37 @@ final class OverloadDetector {
     private record Sample(
             int active, long ended, long failed, long canceled, Histogram latencies) {}
 
+    /**
+     * The calls that have ended between two samples.
+     *
+     * @param growth the increase in the number of active calls
+     * @param medianMillis the median latency, or NaN if no response has arrived
+     */
+    private record Period(
+            int seconds, long ended, long failed, long canceled, int growth, double medianMillis) {
+        static Period between(Sample from, Sample to, int seconds) {
+            return new Period(
+                    seconds,
+                    to.ended - from.ended,
+                    to.failed - from.failed,
+                    to.canceled - from.canceled,
+                    to.active - from.active,
+                    to.latencies.since(from.latencies).quantileMillis(0.5));
+        }
+
+        long succeeded() {
+            return ended - failed - canceled;
+        }
+
+        boolean isFailing() {
+            return ended >= MANY && 3 * failed >= ended;
+        }
+
+        boolean isSlow() {
+            return medianMillis >= SLOW_MILLIS || (ended >= MANY && 2 * canceled >= ended);
+        }
+    }
+
     private final Deque<Sample> window = new ArrayDeque<>();
 
     /** The average number of calls per second while the origin is not struggling. */
@@ -74,32 +105,28 @@ final class OverloadDetector {
                         stats.latencies());
         window.addLast(now);
         Sample then = window.getFirst();
-        int seconds = Math.max(1, window.size() - 1);
-        long ended = now.ended - then.ended;
-        long failed = now.failed - then.failed;
-        long canceled = now.canceled - then.canceled;
-        long succeeded = ended - failed - canceled;
-        int growth = active - then.active;
-        double medianMillis = now.latencies.since(then.latencies).quantileMillis(0.5);
-
-        boolean isFailing = ended >= MANY && 3 * failed >= ended;
-        boolean isSlow = medianMillis >= SLOW_MILLIS || (ended >= MANY && 2 * canceled >= ended);
-        boolean isWorsening = trackSlowness(isSlow, new Slowness(active, medianMillis));
-        // An origin that rejects its excess at once has few active calls, but keeps serving many.
-        boolean isBusy = active >= MANY || (usualSeconds > 0 && succeeded > usualCalls * seconds);
-        boolean isInDemand = ended + growth >= 2 * usualCalls * seconds;
-        if (!isBusy || !isInDemand || !(isFailing || isSlow)) {
+        Period period = Period.between(then, now, Math.max(1, window.size() - 1));
+        boolean isWorsening =
+                trackSlowness(period.isSlow(), new Slowness(active, period.medianMillis));
+        if (!isUnusuallyBusy(period, active) || !(period.isFailing() || period.isSlow())) {
             suggestedLimit = 0;
-        } else if (suggestedLimit == 0 && (isFailing || isWorsening)) {
-            suggestedLimit = limitFor((double) succeeded / seconds);
+        } else if (suggestedLimit == 0 && (period.isFailing() || isWorsening)) {
+            suggestedLimit = limitFor((double) period.succeeded() / period.seconds);
         }
         if (window.size() > WINDOW_SECONDS) {
             window.removeFirst();
-            if (suggestedLimit == 0 && !isFailing && growth < MANY) {
+            if (suggestedLimit == 0 && !period.isFailing() && period.growth < MANY) {
                 learnUsual(then, window.getFirst());
             }
         }
         return suggestedLimit;
+    }
+
+    private boolean isUnusuallyBusy(Period period, int active) {
+        double usual = usualCalls * period.seconds;
+        // An origin that rejects its excess at once has few active calls, but keeps serving many.
+        boolean isBusy = active >= MANY || (usualSeconds > 0 && period.succeeded() > usual);
+        return isBusy && period.ended + period.growth >= 2 * usual;
     }
 
     /**

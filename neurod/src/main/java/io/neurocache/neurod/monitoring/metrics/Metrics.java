@@ -563,9 +563,9 @@ final class Metrics {
         node.counter(
                 "origin_requests{origin,result}",
                 "Requests sent to origins. The result label is a status class such as 2xx,"
-                        + " maintenance for a maintenance page, shed for an unknown client that the"
-                        + " queue turned away, or the type of failure: connect, timeout, reset,"
-                        + " invalid, overloaded or canceled.",
+                    + " maintenance for a maintenance page, shed for a request that the queue of"
+                    + " max-requests turned away, or the type of failure: connect, timeout, reset,"
+                    + " invalid, overloaded or canceled.",
                 Sample::originSeries);
         node.counter(
                 "origin_received{origin,purpose}",
