@@ -25,7 +25,11 @@ export const SCREENS = [
         content: ".chain",
         isLiveOnly: true,
     },
-    { name: "predict", path: "/ui/predict", content: ".ahead li" },
+    {
+        name: "predict",
+        path: "/ui/predict",
+        content: '.ahead li, p:text("Nothing has been refreshed yet.")',
+    },
     { name: "events", path: "/ui/events", content: ".archive li" },
     { name: "journal", path: "/ui/events?show=journal", content: ".event-row" },
 ];

@@ -165,11 +165,13 @@ class ClusterConfigSlowIT {
             page(node, "/about");
             node.awaitText("/admin/sites", "Next.js");
 
-            // The node starts polling the origin once it has fetched a page under the new preset.
-            assertThat(page(node, "/about")).contains("Next.js");
+            // Unlike a page, this file would stay fresh for the rest of the test.
+            String lasting = "/_next/static/about";
+            assertThat(page(node, lasting)).contains("Next.js");
             header.set("X-Generator: Drupal 11");
+            page(node, "/contact");
             node.awaitText("/admin/sites", "Drupal");
-            assertThat(page(node, "/about")).contains("Drupal");
+            assertThat(page(node, lasting)).contains("Drupal");
         }
     }
 
