@@ -471,6 +471,7 @@ sites:
   shop.example:
     origin: http://127.0.0.1:$origin_port
     routes:
+      - { path: /short, stale-while-revalidate: 1h }
       - { path: "/shop/**", stale-while-revalidate: 1h }
   blog.example:
     origin: http://localhost:$origin_port
