@@ -13,8 +13,8 @@ import java.util.Map;
 /**
  * Measures the waits that a forecaster's refreshes avoid and the extra origin requests that they
  * cause. An object is refreshed whenever its chance reaches {@link Warmer#MIN_CHANCE}. There is no
- * allowance, because that would hide the forecaster's mistakes. The simulation
- * assumes an unlimited cache, the same lifetime for all objects, and instant fetches.
+ * allowance, because that would hide the forecaster's mistakes. The simulation assumes an unlimited
+ * cache, the same lifetime for all objects, and instant fetches.
  */
 final class Evaluation {
     /** The waits that an extra request avoids at the minimum chance, if visits are random. */

@@ -1,13 +1,13 @@
 package io.neurocache.trainer;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
