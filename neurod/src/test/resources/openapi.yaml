@@ -108,6 +108,7 @@ paths:
         remove: The host of a site to remove.
         site: The host of a site to change.
         path: The path patterns of the route to change, separated by line feeds.
+        unset: The keys of the settings to remove, separated by line feeds.
         set: The settings to change, as KEY=VALUE pairs separated by line feeds.
       responses: { "200": { description: The contents of the file. The ETag header contains its version number. }, "400": *invalid }
     put:

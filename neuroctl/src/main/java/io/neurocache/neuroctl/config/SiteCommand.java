@@ -129,21 +129,25 @@ public sealed interface SiteCommand extends Action.OnEdge {
     @Command(
             name = "site set",
             header = "Change a site's settings on all nodes. Use \"config rollback\" to undo.",
-            customSynopsis = "[NAME] SETTING... [--path PATTERN]...",
+            customSynopsis = "[NAME] [SETTING...] [--unset KEY]... [--path PATTERN]...",
             footer = {
                 "neuroctl site set preset=generic",
                 "neuroctl site set example.com ttl=1h --path '/img/**'",
-                "neuroctl site set example.com deny+=203.0.113.7"
+                "neuroctl site set example.com deny+=203.0.113.7",
+                "neuroctl site set --unset preset"
             })
     @Action.Timeout("30s")
     final class Set implements SiteCommand {
         @Parameters(
-                arity = "1..*",
+                arity = "0..*",
                 paramLabel = "SETTING",
                 description =
                         "Use KEY=VALUE to replace a value or a whole list, or KEY+=VALUE to append"
                             + " to a list. If there are several sites, put the host name first.")
         List<String> arguments = new ArrayList<>();
+
+        @Option(names = "--unset", paramLabel = "KEY", description = "Remove this setting.")
+        List<String> removed = new ArrayList<>();
 
         @Option(
                 names = "--path",
@@ -156,15 +160,20 @@ public sealed interface SiteCommand extends Action.OnEdge {
             if (paths.contains("")) {
                 throw CommandException.usage("--path must not be empty");
             }
-            boolean isNamed = !arguments.getFirst().contains("=");
+            if (removed.contains("") || arguments.stream().skip(1).anyMatch(String::isEmpty)) {
+                throw CommandException.usage("a setting must not be empty");
+            }
+            boolean isNamed = !arguments.isEmpty() && !arguments.getFirst().contains("=");
             String name = isNamed ? arguments.getFirst() : "";
             List<String> settings = arguments.subList(isNamed ? 1 : 0, arguments.size());
-            if (settings.isEmpty()) {
+            if (settings.isEmpty() && removed.isEmpty()) {
                 throw CommandException.usage("site set requires a SETTING, such as default-ttl=1m");
             }
             String path = String.join("\n", paths);
             String set = String.join("\n", settings);
-            new ClusterOrigins(io.edgeForWrites(), io).edit("site", name, "path", path, "set", set);
+            String unset = String.join("\n", removed);
+            new ClusterOrigins(io.edgeForWrites(), io)
+                    .edit("site", name, "path", path, "set", set, "unset", unset);
         }
     }
 

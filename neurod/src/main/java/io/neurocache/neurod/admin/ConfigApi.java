@@ -194,9 +194,10 @@ record ConfigApi(
         SiteEditor file = new SiteEditor(text);
         if (query.values().containsKey("site")) {
             List<String> paths = query.text("path").lines().toList();
-            file =
-                    file.setAll(
-                            query.text("site"), paths, List.of(query.text("set").split("\n", -1)));
+            for (String key : query.text("unset").lines().toList()) {
+                file = file.unset(query.text("site"), paths, key);
+            }
+            file = file.setAll(query.text("site"), paths, query.text("set").lines().toList());
         } else if (query.values().containsKey("add")) {
             file = file.add(query.text("add"), query.text("origin"));
         } else {

@@ -141,6 +141,9 @@ public record SiteEditor(String text) {
         Check.argument(parts.matches(), "a setting must be KEY=VALUE, or KEY+=VALUE for a list");
         String key = parts.group(1);
         Check.argument(
+                !parts.group(3).isEmpty(),
+                key + " needs a value; to remove the setting, use --unset " + key);
+        Check.argument(
                 !LIST.matcher(parts.group(3)).matches(),
                 "a setting takes one value; to build a list, use " + key + "+=VALUE for each item");
         String value = scalar(parts.group(3));
@@ -179,6 +182,73 @@ public record SiteEditor(String text) {
             previous = each;
         }
         return insert(routes, isFlow(routes) ? route : "- " + route);
+    }
+
+    /**
+     * Removes a setting from a site or from one of its routes. A route is removed together with its
+     * last setting.
+     *
+     * @param paths the path patterns of the route, or an empty list for the site itself
+     * @throws IllegalArgumentException if the site does not exist or the key is not set there
+     */
+    public SiteEditor unset(String host, List<String> paths, String key) {
+        Node site = site(host).getValueNode();
+        Stream<Node> owners =
+                paths.isEmpty()
+                        ? Stream.of(site)
+                        : items(site, ROUTES).stream().filter(each -> paths(each).equals(paths));
+        Optional<Node> owner = owners.filter(each -> value(each, key).isPresent()).findFirst();
+        Check.argument(
+                owner.isPresent(),
+                "%s is not set %s; neuroctl config view shows the settings"
+                        .formatted(
+                                key,
+                                paths.isEmpty()
+                                        ? "on the site itself"
+                                        : "in a route for " + String.join(" and ", paths)));
+        return without(site, owner.orElseThrow(), key);
+    }
+
+    /** Removes a key from {@code owner}, which is the site itself or one of its routes. */
+    SiteEditor without(Node site, Node owner, String key) {
+        return owner != site && settingsOf(owner).equals(List.of(key))
+                ? withoutItem(site, ROUTES, owner)
+                : withoutKey(owner, key);
+    }
+
+    /** Removes an item from the list under a key, and the key together with its last item. */
+    SiteEditor withoutItem(Node mapping, String key, Node item) {
+        SequenceNode list = (SequenceNode) value(mapping, key).orElseThrow();
+        return list.getValue().size() == 1 ? withoutKey(mapping, key) : cut(list, item, item);
+    }
+
+    SiteEditor withoutKey(Node mapping, String key) {
+        NodeTuple entry = entry(mapping, key).orElseThrow();
+        List<NodeTuple> entries = ((MappingNode) mapping).getValue();
+        if (entry == entries.getFirst() && entries.size() > 1) {
+            // The first key may share its line with the dash of a list item, which has to stay.
+            Node next = entries.get(1).getKeyNode();
+            return replace(
+                    index(entry.getKeyNode().getStartMark()), index(next.getStartMark()), "");
+        }
+        return cut((MappingNode) mapping, entry.getKeyNode(), entry.getValueNode());
+    }
+
+    /** Returns the keys of a site or route, except those that select its requests. */
+    static List<String> settingsOf(Node owner) {
+        List<NodeTuple> entries = owner instanceof MappingNode map ? map.getValue() : List.of();
+        return entries.stream()
+                .flatMap(entry -> scalars(entry.getKeyNode()).stream())
+                .filter(key -> !List.of("hosts", "path", "exact").contains(key))
+                .filter(key -> !RuleReader.CONDITION_KEYS.contains(key))
+                .toList();
+    }
+
+    /** Returns the items of the list under a key, or an empty list if there is none. */
+    static List<Node> items(Node mapping, String key) {
+        return value(mapping, key).orElse(null) instanceof SequenceNode list
+                ? list.getValue()
+                : List.of();
     }
 
     /** Returns a route with one setting, in YAML's flow style. */
@@ -347,7 +417,12 @@ public record SiteEditor(String text) {
         int start = index(first.getStartMark());
         if (isFlow(from)) {
             String rest = text.substring(end(last)).replaceFirst("^\\s*,? *", "");
-            return new SiteEditor(text.substring(0, start) + rest);
+            String before = text.substring(0, start);
+            boolean isLast = last == last(from) && before.stripTrailing().endsWith(",");
+            return new SiteEditor(
+                    isLast
+                            ? before.replaceFirst(",\\s*$", "") + text.substring(end(last))
+                            : before + rest);
         }
         boolean isList = from instanceof SequenceNode;
         int line = text.lastIndexOf('\n', isList ? text.lastIndexOf('-', start - 1) : start);

@@ -253,6 +253,44 @@ class SiteEditorTest {
                 file.setAll("a", List.of(), List.of("deny=c", "deny+=d")).text());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    'sites: { a: { origin: b, ttl: 1h } }'           | 'sites: { a: { origin: b } }'
+                    'sites: { a: { ttl: 1h, origin: b } }'           | 'sites: { a: { origin: b } }'
+                    'sites:~- ttl: 1h~  hosts: a~  origin: b~'       | 'sites:~- hosts: a~  origin: b~'
+                    'sites:~ a:~  origin: b~  ttl:~   404: 1m~# c~'  | 'sites:~ a:~  origin: b~# c~'
+                    """)
+    void aSettingIsRemovedInEveryStyle(String before, String after) {
+        assertEquals(
+                after.replace('~', '\n'),
+                new SiteEditor(before.replace('~', '\n')).unset("a", List.of(), "ttl").text());
+    }
+
+    @Test
+    void removingTheSettingsOfARouteRestoresTheFile() {
+        String text = "sites:\n  a:\n    origin: b\n";
+        List<String> api = List.of("/api/**");
+        SiteEditor file = new SiteEditor(text).setAll("a", api, List.of("ttl=1s", "deny=c"));
+
+        SiteEditor withoutLifetime = file.unset("a", api, "ttl");
+
+        assertEquals(new SiteEditor(text).set("a", api, "deny=c"), withoutLifetime);
+        assertEquals(text, withoutLifetime.unset("a", api, "deny").text());
+        assertThatThrownBy(() -> file.unset("a", List.of(), "ttl"))
+                .hasMessageContaining("ttl is not set on the site itself");
+    }
+
+    @Test
+    void anEmptyValueRemovesNothing() {
+        SiteEditor file = new SiteEditor("sites: { a: { origin: b, deny: c } }");
+
+        assertThatThrownBy(() -> file.set("a", List.of(), "deny="))
+                .hasMessageContaining("--unset deny");
+    }
+
     @Test
     void anIpv6AddressIsNotMistakenForAList() {
         assertEquals(
