@@ -3,6 +3,7 @@ package io.neurocache.edge.client;
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FirstLanguage;
 import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -94,12 +95,16 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
         if (isForCrawler(visitors.fields())) {
             own.add(PeerRequestInfo.NAME, CRAWLER);
         }
+        Fields selecting =
+                visitors.fields()
+                        .without(line ->
+                                !Tokens.isAmong(line.name(), kept) && !KeyedFields.isKeyed(line));
+        if (route.storePolicy().keyFields().sharesByFirstLanguage()
+                && !Tokens.isAmong(FirstLanguage.SOURCE, varied)) {
+            selecting = FirstLanguage.reduce(selecting);
+        }
         return visitors.withFields(
-                own.addAll(
-                                visitors.fields()
-                                        .without(line ->
-                                                !Tokens.isAmong(line.name(), kept)
-                                                        && !KeyedFields.isKeyed(line)))
+                own.addAll(selecting)
                         .set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(visitors.fields()))
                         .build());
     }

@@ -184,11 +184,14 @@ public final class UpstreamFields {
 
     /**
      * Returns the value that {@link #forSharedResponse} would forward for the given header, or null
-     * if the header would not be sent.
+     * if the header would not be sent. The value of {@link FirstLanguage#NAME} is derived instead.
      */
     public static @Nullable String sharedValue(Fields client, String name) {
         if (name.equalsIgnoreCase(AcceptEncoding.NAME)) {
             return AcceptEncoding.toOrigin(client);
+        }
+        if (name.equalsIgnoreCase(FirstLanguage.NAME)) {
+            return FirstLanguage.of(client);
         }
         if (client.count(name) > 1) {
             // Whether a line is forwarded can depend on its value.

@@ -292,6 +292,83 @@ class GenericPresetTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    de-DE,de;q=0.9,en;q=0.8 | de         | de-at,fr;q=0.3  | da,de;q=0.9
+                    fil-PH                  | fil        | fil,en;q=0.5    | fi
+                    pt-BR,pt;q=0.9          | pt-BR      | pt-br           | pt-PT,pt;q=0.9
+                    zh-Hant-TW,zh;q=0.9     | zh-Hant-TW | zh-Hant-TW      | zh-CN,zh;q=0.9
+                    sr-Latn,en;q=0.9        | sr-Latn    | sr-Latn;q=1.0   | sr
+                    de;q=0.1,fr             | de;q=0.1,fr | de;q=0.1, fr   | de
+                    """)
+    void visitorsWithTheSameFirstLanguageShareAPage(
+            String first, String requested, String alike, String other) throws IOException {
+        for (String headers : List.of(PAGE, HTML + "\r\nCache-Control: public, max-age=600")) {
+            String path = "/" + headers.length();
+            answer(200, headers, "page");
+            rig.get(path, "Accept-Language", first);
+            assertThat(lastLanguage()).isEqualTo(first);
+            rig.get(path, "Accept-Language", first);
+            assertThat(lastLanguage()).isEqualTo(requested);
+
+            assertThat(status(path, "Accept-Language", alike)).contains("hit");
+            assertThat(
+                            rig.get(path, "Accept-Language", alike)
+                                    .headers()
+                                    .allValues("Vary")
+                                    .toString())
+                    .contains("Accept-Language");
+            assertThat(status(path, "Accept-Language", other)).doesNotContain("hit");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Vary: Accept-Language | ''
+                    Server: plain         | 'key-headers: accept-language'
+                    Server: plain         | 'routes: [{ header: "Accept-Language=de-*", name: a }]'
+                    """)
+    void theWholeValueCountsIfTheOriginOrTheOperatorNamesTheHeader(String header, String keys)
+            throws Exception {
+        rig.edge().activate(site(keys));
+        answer(200, PAGE + "\r\n" + header, "page");
+        rig.visitTwice("/p", "Accept-Language", "de-CH,fr;q=0.9");
+
+        assertThat(lastLanguage()).isEqualTo("de-CH,fr;q=0.9");
+        assertThat(status("/p", "Accept-Language", "de-CH,fr;q=0.9")).contains("hit");
+        assertThat(status("/p", "Accept-Language", "de-DE")).doesNotContain("hit");
+    }
+
+    @Test
+    void aPageThatIsNotStoredAnswersAllOfTheVisitorsLanguages() throws IOException {
+        toNode = response(200, PAGE, FORM);
+        for (int i = 0; i < 3; i++) {
+            assertThat(rig.get("/p", "Accept-Language", "nb,da;q=0.9").body())
+                    .isEqualTo(FOR_VISITOR);
+            assertThat(lastLanguage()).isEqualTo("nb,da;q=0.9");
+        }
+    }
+
+    @Test
+    void fallbackLanguagesDoNotChooseThePageOnceTheOriginStopsSendingVary() throws IOException {
+        answer(200, PAGE + "\r\nVary: Accept-Language", "page");
+        rig.get("/p", "Accept-Language", "nb,ru;q=0.9");
+        answer(200, PAGE, "page");
+        rig.get("/p", "Accept-Language", "nb,ru;q=0.9");
+
+        assertThat(status("/p", "Accept-Language", "nb")).doesNotContain("hit");
+    }
+
+    private String lastLanguage() {
+        return origin.requests().getLast().field("Accept-Language");
+    }
+
+    @ParameterizedTest
     @CsvSource({"app=member, 302, fwd=stale", "app=member, 422, hit", "_ga=1, 302, hit"})
     void onlyAMembersSuccessfulWriteExpiresThePages(String cookie, int status, String expected)
             throws IOException {

@@ -80,7 +80,7 @@ public final class StoredResponses {
     public static SelectedVariant variant(VaryKey vary) {
         StringBuilder headers = new StringBuilder();
         for (int i = 0; i < vary.names().size(); i++) {
-            String name = vary.names().get(i);
+            String name = vary.names().get(i).replace(VaryKey.FIRST_LANGUAGE, "accept-language");
             String value = vary.values().get(i);
             if (!value.equals(VaryKey.ABSENT)
                     && (value.startsWith(VaryKey.ABSENT) || !isRepeated(name))) {

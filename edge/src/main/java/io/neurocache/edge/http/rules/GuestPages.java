@@ -2,7 +2,9 @@ package io.neurocache.edge.http.rules;
 
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FirstLanguage;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.List;
 import java.util.Set;
@@ -53,6 +55,21 @@ public final class GuestPages {
         }
         Label label = Label.in(response);
         return label.equals(Label.GUEST_PAGE) || label.equals(Label.GUEST_PAGE_WITH_TOKEN);
+    }
+
+    /**
+     * Returns whether a response is shared by all visitors with the same {@link FirstLanguage}.
+     * This applies to the pages that the node may request itself, unless the origin says that the
+     * whole header matters.
+     */
+    static boolean isSharedByFirstLanguage(
+            String target, ResponseHead response, StorePolicy policy) {
+        return policy.keyFields().sharesByFirstLanguage()
+                && policy.sharesGuestPages()
+                && response.status() == StatusCodes.OK
+                && MediaTypes.isHtml(response.fields())
+                && !Tokens.has(response.fields(), "Vary", FirstLanguage.SOURCE)
+                && !SharingRules.hasToken(target);
     }
 
     /**

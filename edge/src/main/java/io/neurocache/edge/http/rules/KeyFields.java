@@ -3,6 +3,7 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FirstLanguage;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.glob.Glob;
@@ -18,8 +19,10 @@ import java.util.regex.Pattern;
  * @param names the names of the headers
  * @param cookies the patterns for the cookie names. Because the entire Cookie header selects the
  *     variant, the caller should first remove any cookies that the origin does not need.
+ * @param sharesByFirstLanguage whether Accept-Language is among the names only as a precaution, so
+ *     that pages may be shared by its {@link FirstLanguage}
  */
-public record KeyFields(List<String> names, List<Glob> cookies) {
+public record KeyFields(List<String> names, List<Glob> cookies, boolean sharesByFirstLanguage) {
     public static final KeyFields NONE = new KeyFields(List.of(), List.of());
 
     /** The cookies by which popular frameworks and plugins choose the visitor's language. */
@@ -41,6 +44,11 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
     public KeyFields {
         names = List.copyOf(names);
         cookies = List.copyOf(cookies);
+    }
+
+    /** Creates key fields whose whole values count. */
+    public KeyFields(List<String> names, List<Glob> cookies) {
+        this(names, cookies, /* sharesByFirstLanguage= */ false);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FirstLanguage;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
@@ -81,11 +82,19 @@ public final class SharingRules {
             return new Decision(allowed, null, Fields.EMPTY, mayRemove);
         }
         SharingTerms terms = termsOf(request.target(), storable, times, policy);
+        boolean isByLanguage = Tokens.has(storable.head().fields(), "Vary", FirstLanguage.NAME);
+        if (isByLanguage) {
+            // Visitors' requests keep their fallback languages, which are not part of this key.
+            terms = terms.fromNodeOnly();
+        }
         Reason unfit = whyUnfit(sender, request.target(), storable, terms);
         if (unfit != null) {
             return Decision.never(unfit, mayRemove);
         }
         Reason notYet = whyNotFrom(sender, request.fields(), response.fields(), terms);
+        if (notYet == null && isByLanguage && !FirstLanguage.isReduced(request.fields())) {
+            notYet = Reason.FIRST_VISIT;
+        }
         return new Decision(
                 notYet == null ? storable : new Storability.DoNotStore(notYet),
                 terms,

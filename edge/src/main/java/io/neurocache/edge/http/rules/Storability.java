@@ -2,6 +2,7 @@ package io.neurocache.edge.http.rules;
 
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FirstLanguage;
 import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
@@ -249,6 +250,9 @@ public final class Storability {
             return new DoNotStore(defect);
         }
         Fields sent = GuestPages.withoutSession(received.fields(), policy);
+        if (GuestPages.isSharedByFirstLanguage(request.target(), received, policy)) {
+            sent = CompressionRules.withVary(sent, FirstLanguage.NAME);
+        }
         ResponseHead response =
                 received.withFields(
                         VaryKey.withKeyedNames(

@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FirstLanguage;
 import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.SelectorFamily;
 import io.neurocache.edge.http.Tokens;
@@ -51,6 +52,9 @@ public record VaryKey(List<String> names, List<String> values, boolean allowsAny
      * hash.
      */
     static final int MAX_VALUE_CHARS = 256;
+
+    /** The name that a key has in place of Accept-Language if only the first language counts. */
+    public static final String FIRST_LANGUAGE = Tokens.lower(FirstLanguage.NAME);
 
     private static final String ACCEPT_ENCODING = "accept-encoding";
 
@@ -127,6 +131,9 @@ public record VaryKey(List<String> names, List<String> values, boolean allowsAny
         // sees the same value in every request for that key.
         names.removeIf(name -> !UpstreamFields.mayBeShared(name) && !isUnmatchable(name));
         SelectorFamily.addImplied(names);
+        if (names.contains(FIRST_LANGUAGE)) {
+            names.remove("accept-language");
+        }
         if (response.contains("Content-Encoding")) {
             names.add(ACCEPT_ENCODING);
         }

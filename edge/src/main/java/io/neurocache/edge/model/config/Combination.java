@@ -1,5 +1,7 @@
 package io.neurocache.edge.model.config;
 
+import io.neurocache.edge.http.FirstLanguage;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.KeyFields;
@@ -163,14 +165,18 @@ final class Combination {
      * Returns the names of the headers that the {@link #distinctions} examine, apart from Cookie.
      */
     List<String> distinguishingHeaders() {
+        return distinguishing()
+                .flatMap(each -> examinedHeaders(each.rule).stream())
+                .filter(name -> !name.equalsIgnoreCase("Cookie"))
+                .toList();
+    }
+
+    private static List<String> examinedHeaders(Rule rule) {
         List<String> names = new ArrayList<>();
-        for (Matched each : distinguishing().toList()) {
-            for (Conditions.Condition condition : each.rule.conditions().list()) {
-                if (condition instanceof NamedPattern named
-                        && named.place() == NamedPattern.Place.HEADER
-                        && !named.name().pattern().equalsIgnoreCase("Cookie")) {
-                    names.add(named.name().pattern());
-                }
+        for (Conditions.Condition condition : rule.conditions().list()) {
+            if (condition instanceof NamedPattern named
+                    && named.place() == NamedPattern.Place.HEADER) {
+                names.add(named.name().pattern());
             }
         }
         return names;
@@ -243,7 +249,7 @@ final class Combination {
 
     private static boolean isPresetForLanguages(Rule rule) {
         return !rule.source().preset().isEmpty()
-                && rule.get(RouteKey.KEY_HEADERS, List.of()).contains("Accept-Language");
+                && rule.get(RouteKey.KEY_HEADERS, List.of()).contains(FirstLanguage.SOURCE);
     }
 
     CookieFilter cookieFilter() {
@@ -269,7 +275,18 @@ final class Combination {
     }
 
     KeyFields keyFields() {
-        return new KeyFields(joined(RouteKey.KEY_HEADERS), keyCookies());
+        List<Rule> languages =
+                matched.stream().map(Matched::rule).filter(Combination::dependsOnLanguage).toList();
+        // An operator who names the header gets its whole value.
+        boolean isPrecaution =
+                !languages.isEmpty()
+                        && languages.stream().allMatch(Combination::isPresetForLanguages);
+        return new KeyFields(joined(RouteKey.KEY_HEADERS), keyCookies(), isPrecaution);
+    }
+
+    private static boolean dependsOnLanguage(Rule rule) {
+        return Tokens.isAmong(FirstLanguage.SOURCE, rule.get(RouteKey.KEY_HEADERS, List.of()))
+                || Tokens.isAmong(FirstLanguage.SOURCE, examinedHeaders(rule));
     }
 
     private List<Glob> keyCookies() {
