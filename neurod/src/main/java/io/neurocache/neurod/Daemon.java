@@ -250,14 +250,12 @@ public final class Daemon {
     }
 
     /**
-     * Completes any pending identity change, including a change that was interrupted by a crash,
-     * and checks for new site arguments.
+     * Completes any pending identity change, including a change that was interrupted by a crash.
      */
     private void settleIdentity(DataDirectory data) throws StartException {
         int before = settings.id();
         try {
-            boolean hasNewIdentity = settings.nodes().isEmpty() && data.settle(settings);
-            if (new SiteArguments(settings).discardReplacedCopy() || hasNewIdentity) {
+            if (settings.nodes().isEmpty() && data.settle(settings)) {
                 settings = Settings.read(settings.options());
             }
         } catch (ConfigException e) {
@@ -377,7 +375,7 @@ public final class Daemon {
             LOG.info("not serving any sites until the cluster's configuration is active");
         } else if (settings.options().isInteractive()) {
             new Greeting(settings.id(), node.edge, node.operators, settings.origins(), System.out)
-                    .print(shown, node.applications);
+                    .print(shown, node.applications, settings.arguments());
         }
         reloader.warnOfIgnoredSites();
 

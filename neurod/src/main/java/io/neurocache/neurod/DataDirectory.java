@@ -13,6 +13,7 @@ import io.neurocache.edge.handler.access.AccessTokens;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.neurod.common.config.Identity;
 import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.config.SiteArguments;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.store.Disk;
@@ -256,6 +257,7 @@ public final class DataDirectory implements AutoCloseable {
             deleteContent(each);
         }
         Files.deleteIfExists(settings.clusterOrigins());
+        SiteArguments.deleteRecord(settings.dataDirectory());
     }
 
     /**

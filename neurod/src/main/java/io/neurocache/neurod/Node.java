@@ -100,7 +100,7 @@ final class Node implements AutoCloseable {
     private final EvictionManager eviction;
     private final PredictionService prediction;
     private final PopularObjects popular;
-    private final EdgeMembership membership;
+    final EdgeMembership membership;
     private final RingObserver requests;
     private final OptionalAccessLog accessLog;
     private final Closers parts = new Closers();

@@ -15,6 +15,7 @@ import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Nodes;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.config.SiteArguments;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
@@ -161,7 +162,7 @@ final class Reloader {
         hasFollowed = false;
         node.cookies.replicaChanged();
         try {
-            ClusterConfig.Version next = new SiteArguments(settings).reconcile(node.clusterConfig);
+            ClusterConfig.Version next = applyNewArguments();
             // After a restart, reapply the cluster's configuration even if its version is
             // unchanged, because an operator may have edited the local copy.
             if (next.number() > 0 && next.number() != shared.number()) {
@@ -187,6 +188,48 @@ final class Reloader {
                     "cannot copy the cluster's configuration and certificates, retrying: {}",
                     e.getMessage());
         }
+    }
+
+    /**
+     * Returns the cluster's current configuration. If the node has been started with new site
+     * arguments and has no peers, they are first applied as a new version.
+     */
+    private ClusterConfig.Version applyNewArguments() throws IOException, InterruptedException {
+        ClusterConfig.Version current = node.clusterConfig.current();
+        SiteArguments arguments = settings.arguments();
+        String recorded = SiteArguments.recorded(settings.dataDirectory());
+        if (!arguments.differFrom(recorded)) {
+            return current;
+        }
+        String saved = current.number() > 0 ? current.text() : recorded;
+        if (isLone() && !saved.isEmpty()) {
+            // The previous arguments become the first version, so that a rollback can reach them.
+            current = current.number() > 0 ? current : apply(saved, current);
+            try {
+                current = apply(arguments.mergeInto(saved, recorded), current);
+            } catch (IllegalArgumentException e) {
+                LOG.warn("ignoring the sites on the command line: {}", e.getMessage());
+            }
+        }
+        arguments.record(
+                settings.dataDirectory(),
+                settings.sharedFiles(),
+                List.of(saved, current.text(), arguments.text()));
+        return current;
+    }
+
+    private boolean isLone() {
+        return settings.arguments().isForLoneNode() && node.membership.members().size() <= 1;
+    }
+
+    private ClusterConfig.Version apply(String text, ClusterConfig.Version current)
+            throws IOException, InterruptedException {
+        return text.equals(current.text())
+                ? current
+                : node.clusterConfig
+                        .apply(text, current.number())
+                        .orElseThrow(
+                                () -> new IOException("another version was applied concurrently"));
     }
 
     private boolean hasOwnFile() {
@@ -384,19 +427,19 @@ final class Reloader {
     }
 
     /**
-     * Logs a warning if the sites that the node was started with differ from the sites in the
-     * cluster's configuration.
+     * Logs a warning if the node belongs to a cluster whose configuration differs from the sites on
+     * the node's command line.
      */
     void warnOfIgnoredSites() {
         Path copy = settings.clusterOrigins();
         try {
-            String own = settings.usesClusterOrigins() ? settings.ownOrigins() : "";
+            String own = settings.usesClusterOrigins() && !isLone() ? settings.ownOrigins() : "";
             if (!own.isEmpty()
                     && !ClusterConfig.Version.parse(Files.readString(copy)).text().equals(own)) {
                 LOG.warn(
-                        "ignoring the sites on the command line because they were later changed"
-                            + " with neuroctl or the dashboard; run neuroctl config rollback 0 to"
-                            + " discard those changes on all nodes");
+                        "ignoring the sites on the command line because the cluster has a shared"
+                                + " configuration; change it with neuroctl site set or in the"
+                                + " dashboard");
             }
         } catch (IOException e) {
             LOG.debug("cannot compare this node's sites with the cluster's: {}", e.toString());
@@ -549,9 +592,9 @@ final class Reloader {
      * Starts serving the sites and marks the node as ready, provided that the node has received the
      * cluster's configuration in this run or an earlier one.
      *
-     * @throws StartException if a listener from the node's local configuration cannot be bound. If
-     *     the listener comes from the cluster's configuration, binding is retried instead, because
-     *     the node must keep running to receive a corrected version.
+     * @throws StartException if a listener from the node's own file or arguments cannot be bound.
+     *     If the listener comes from the cluster's configuration, binding is retried instead,
+     *     because the node must keep running to receive a corrected version.
      */
     void openIfConfigured() throws StartException {
         boolean isCurrent = hasFollowed && activeVersion == shared.number();
@@ -569,7 +612,7 @@ final class Reloader {
         try {
             listen(origins, certificates);
         } catch (StartException e) {
-            if (!settings.usesClusterOrigins()) {
+            if (!settings.usesClusterOrigins() || (isLone() && listensAsNamed())) {
                 throw e;
             }
             listenFailed(retried(e));
@@ -587,6 +630,10 @@ final class Reloader {
             report("");
         }
         node.markReady();
+    }
+
+    private boolean listensAsNamed() {
+        return settings.arguments().listeners().containsAll(origins.listeners());
     }
 
     private static String retried(StartException e) {

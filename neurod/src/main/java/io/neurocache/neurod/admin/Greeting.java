@@ -16,6 +16,7 @@ import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.cluster.recognition.Applications;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.common.config.SiteArguments;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +44,9 @@ public record Greeting(
      *
      * @param operators the address at which the dashboard is served
      * @param applications recognizes the applications, before the home pages are fetched
+     * @param arguments the sites on the command line
      */
-    public void print(HostPort operators, Applications applications) {
+    public void print(HostPort operators, Applications applications, SiteArguments arguments) {
         List<AdminReply.Site> sites =
                 origins.routes().sites().values().stream()
                         .map(site -> OriginsJson.site(origins, edge, site.hosts().getFirst()))
@@ -55,6 +57,11 @@ public record Greeting(
             if (site.url().startsWith("https")) {
                 line("Certificate", site.certificate());
             }
+        }
+        arguments.keptIn(origins.text()).forEach(sentence -> line("Kept", sentence));
+        arguments.dropped().forEach(sentence -> line("Dropped", sentence));
+        if (!arguments.dropped().isEmpty()) {
+            line("", "The old settings are still in neuroctl config history.");
         }
         printDashboard(operators);
         applications.afterChecks(() -> examine(sites), change -> line("Application", change));

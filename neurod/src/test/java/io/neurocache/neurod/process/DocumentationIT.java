@@ -303,34 +303,6 @@ class DocumentationIT {
         }
     }
 
-    @Test
-    @Tag("long")
-    void configChangesOverrideArgumentsUntilRollback() throws Exception {
-        Path data = folder.resolve("changed");
-        String server = "127.0.0.1:" + origin.getAddress().getPort();
-        try (NeurodProcess trial = startWith(data, server)) {
-            trial.neuroctl(data, 0, "site", "set", "*", "ttl=7h");
-            trial.stop();
-        }
-        try (NeurodProcess refused =
-                NeurodProcess.launch("shop.example=" + server, "--data-dir", data.toString())) {
-            assertThat(refused.exitCode()).isEqualTo(1);
-            assertThat(refused.log()).contains("conflict with changes");
-        }
-        try (NeurodProcess other = startWith(data, server)) {
-            other.await(() -> other.log().contains("neuroctl config rollback 0"), "the hint");
-            assertThat(new String(other.get("/admin/config").body(), UTF_8)).contains("ttl: 7h");
-            other.neuroctl(data, 0, "config", "rollback", "0");
-            other.stop();
-        }
-        try (NeurodProcess restarted = startWith(data, "shop.example=" + server)) {
-            assertThat(restarted.log()).contains("sites are served on https://");
-            restarted.await(() -> restarted.log().contains("using version 3"), "the new arguments");
-            restarted.stop();
-            assertThat(restarted.log()).doesNotContain("rollback");
-        }
-    }
-
     private static NeurodProcess startWith(Path data, String site) throws IOException {
         NeurodProcess started =
                 NeurodProcess.start(data, site, "--listen", "127.0.0.1:0", "--log-level", "info");

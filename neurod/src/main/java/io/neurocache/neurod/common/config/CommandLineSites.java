@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +58,12 @@ final class CommandLineSites {
         return OriginAddress.of(new Directory(path.toString(), List.of()));
     }
 
-    List<Directory> directories() {
-        return addresses.stream().map(OriginAddress::directory).filter(Objects::nonNull).toList();
+    /** Returns the paths of the origins that are directories or sockets. */
+    List<String> paths() {
+        return addresses.stream()
+                .map(origin -> origin.isDirectory() ? origin.toString() : origin.socket())
+                .filter(path -> !path.isEmpty())
+                .toList();
     }
 
     /**

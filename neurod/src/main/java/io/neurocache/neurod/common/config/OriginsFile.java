@@ -138,9 +138,9 @@ public final class OriginsFile {
                                     "a route that specifies a host is never used if the default"
                                         + " site \"*\" exists; define the host as a site instead"));
         }
-        if (mapping.isShared()) {
-            byHost.values().forEach(site -> checkSockets(site.rules(), mapping));
-            checkSockets(routes, mapping);
+        if (sharedFiles != null) {
+            byHost.values().forEach(site -> checkSockets(site.rules(), mapping, sharedFiles));
+            checkSockets(routes, mapping, sharedFiles);
         }
         List<AddressRange> trustedProxies =
                 mapping.list("trusted-proxies", Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
@@ -215,15 +215,17 @@ public final class OriginsFile {
     }
 
     /**
-     * Rejects Unix sockets outside {@link #SHARED_SOCKETS}. Otherwise, anyone with an admin token
-     * could reach a socket that runs commands on the host, such as Docker's.
+     * Rejects Unix sockets outside {@link #SHARED_SOCKETS} that the command line has not named.
+     * Otherwise, anyone with an admin token could reach a socket that runs commands on the host,
+     * such as Docker's.
      */
-    private static void checkSockets(List<Rule> rules, YamlMapping file) {
+    private static void checkSockets(List<Rule> rules, YamlMapping file, SharedFiles files) {
         for (Rule rule : rules) {
             Stream<List<OriginAddress>> origins = Stream.ofNullable(rule.find(RouteKey.ORIGIN));
             Stream<ForwardAuth> service = Stream.ofNullable(rule.find(RouteKey.FORWARD_AUTH));
             if (Stream.concat(origins.flatMap(List::stream), service.map(ForwardAuth::address))
-                    .anyMatch(each -> each.isSocket() && !isSharedSocket(each.socket()))) {
+                    .filter(each -> each.isSocket() && !files.arguments().contains(each.socket()))
+                    .anyMatch(each -> !isSharedSocket(each.socket()))) {
                 file.addAtRule(
                         rule,
                         "in the cluster's shared configuration, a socket must be in "

@@ -38,8 +38,7 @@ import org.slf4j.LoggerFactory;
  * @param nodes the nodes in nodes.yaml, including this node, or an empty list if there is no such
  *     file
  * @param originsFile the file that defines the sites and routes, or null if no file is configured
- * @param arguments an origins.yaml generated from the sites on the command line, or an empty string
- *     if there are none
+ * @param arguments the sites on the command line
  * @param origins the sites and routes that the node starts with
  * @param sharedFiles the files that the cluster's configuration may refer to
  * @param drainDelay how long the node keeps listening after the last client request when it shuts
@@ -65,7 +64,7 @@ public record Settings(
         CertificateSource certificates,
         Limits limits,
         @Nullable Path originsFile,
-        String arguments,
+        SiteArguments arguments,
         Origins origins,
         SharedFiles sharedFiles,
         Duration drainDelay,
@@ -134,7 +133,7 @@ public record Settings(
      * @throws IOException if the file cannot be read
      */
     public String ownOrigins() throws IOException {
-        return originsFile == null ? arguments : Files.readString(originsFile);
+        return originsFile == null ? arguments.text() : Files.readString(originsFile);
     }
 
     /**

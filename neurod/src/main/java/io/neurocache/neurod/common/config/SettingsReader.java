@@ -19,7 +19,6 @@ import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabConfig.Disk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,27 +73,21 @@ final class SettingsReader {
         Nodes nodes = nodesFile == null ? Nodes.NONE : NodesFile.read(nodesFile, errors);
         int id = id(nodes, nodesFile);
         Path dataDirectory = dataDirectory(id);
-        Path clusterOrigins = dataDirectory.resolve(Settings.CLUSTER_ORIGINS);
+        Identity identity = identity(dataDirectory, id);
         Path originsFile = value(Flag.ORIGINS, Values::path);
         CommandLineSites sites = new CommandLineSites(options.sites(), errors);
-        String arguments = originsText(sites);
-        boolean isShared = originsFile == null && Files.exists(clusterOrigins);
-        // Errors in the cluster's origins.yaml must not prevent startup, because only a running
-        // node can receive a corrected version.
-        ConfigErrors originsErrors =
-                isShared && !options.isCheck() ? ConfigErrors.forUse() : errors;
-        int before = originsErrors.count();
-        SharedFiles sharedFiles =
-                new SharedFiles(
-                        value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT)
-                                .directories(),
-                        sites.directories());
-        Origins parsed =
-                isShared
-                        ? OriginsFile.readShared(clusterOrigins, sharedFiles, originsErrors)
-                        : ownOrigins(originsFile, arguments);
-        boolean hasOrigins = originsErrors.count() == before;
-        Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
+        boolean isLone =
+                nodes.list().size() <= 1
+                        && !options.has(Flag.JOIN)
+                        && identity.hasFounded()
+                        && identity.peers().isEmpty();
+        SharedFiles sharedFiles = sharedFiles(sites, dataDirectory);
+        SiteArguments arguments =
+                new SiteArguments(originsText(sites), List.of(), isLone, List.of());
+        InitialOrigins initial =
+                originsFile == null
+                        ? InitialOrigins.read(arguments, dataDirectory, sharedFiles, errors)
+                        : new InitialOrigins(OriginsFile.read(originsFile, errors), arguments);
         List<Disk> disks = disks(dataDirectory);
         Eviction eviction = choice(Flag.EVICTION, Eviction.DEFAULT);
         PeerTransport peerTransport =
@@ -103,7 +96,6 @@ final class SettingsReader {
         Nodes.Member listed = nodes.find(id);
         OwnPort edgePort = edgePort(listed, sites);
         OwnPort raftPort = raftPort(nodes, id, nodesFile, raftSecurity);
-        Identity identity = identity(dataDirectory, id);
         Ports ports = ports(edgePort, raftPort, identity, nodesFile);
         JoinSettings join = join(ports.raft(), raftSecurity, identity, ports.closed());
         String zone = listed == null ? join.identity().zone() : listed.zone();
@@ -125,8 +117,8 @@ final class SettingsReader {
                         certificates(dataDirectory),
                         limits(nodes, disks),
                         originsFile,
-                        arguments,
-                        origins,
+                        initial.arguments(),
+                        initial.origins(),
                         sharedFiles,
                         value(Flag.DRAIN_DELAY, Units.durations("0s", "10m"), drainDelay),
                         log(),
@@ -136,19 +128,21 @@ final class SettingsReader {
                         join,
                         options);
 
-        Directories.checkSecrets(settings, origins, errors);
+        Directories.checkSecrets(settings, initial.origins(), errors);
         errors.throwIfAny();
         return settings;
     }
 
-    /** Reads the sites from the node's own file or from its arguments. */
-    private Origins ownOrigins(@Nullable Path file, String arguments) {
-        if (file != null) {
-            return OriginsFile.read(file, errors);
+    private SharedFiles sharedFiles(CommandLineSites sites, Path dataDirectory) {
+        List<String> paths = new ArrayList<>(sites.paths());
+        try {
+            paths.addAll(SiteArguments.recordedPaths(dataDirectory));
+        } catch (IOException e) {
+            reject(Flag.DATA_DIR, StartException.reason(e));
         }
-        return arguments.isEmpty()
-                ? Origins.NONE
-                : OriginsFile.parse(CommandLineSites.FILE, arguments, errors);
+        return new SharedFiles(
+                value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT).directories(),
+                paths.stream().distinct().toList());
     }
 
     private OwnPort edgePort(Nodes.@Nullable Member listed, CommandLineSites sites) {

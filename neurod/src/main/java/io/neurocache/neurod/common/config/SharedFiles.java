@@ -15,9 +15,10 @@ import java.util.stream.Stream;
  * is therefore limited to directories that this host's operator has set aside for this purpose.
  *
  * @param directories the permitted directories, as absolute and normalized paths
- * @param arguments the directories that the command line names as origins
+ * @param arguments the paths of the directories and sockets that the command line has named as
+ *     origins
  */
-public record SharedFiles(List<Path> directories, List<Directory> arguments) {
+public record SharedFiles(List<Path> directories, List<String> arguments) {
     static final SharedFiles DEFAULT = new SharedFiles(List.of(Path.of("/etc/neurocache")));
 
     SharedFiles(List<Path> directories) {
@@ -67,7 +68,7 @@ public record SharedFiles(List<Path> directories, List<Directory> arguments) {
      */
     Directory origin(Path named) {
         var own = new Directory(named.normalize().toString(), List.of());
-        if (arguments.contains(own)) {
+        if (arguments.contains(own.path())) {
             return own;
         }
         List<Path> bounds =

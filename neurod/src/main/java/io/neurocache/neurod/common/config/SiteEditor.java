@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.nodes.CollectionNode;
@@ -54,7 +55,7 @@ public record SiteEditor(String text) {
         return isPlain ? added.set(host, List.of(), "http=serve") : added;
     }
 
-    private SiteEditor withSite(String host, String origin) {
+    SiteEditor withSite(String host, String origin) {
         String name = host.matches("\\p{Alpha}[\\w-]*\\.[\\w.-]+") ? host : quoted(host);
         String entry = name + ": " + quoted(origin);
         if (text.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
@@ -263,17 +264,7 @@ public record SiteEditor(String text) {
      * pair.
      */
     private NodeTuple site(String host) {
-        Node sites = text.isBlank() ? null : value(root(), SITES).orElse(null);
-        Stream<NodeTuple> all =
-                switch (sites) {
-                    case MappingNode mapping -> mapping.getValue().stream();
-                    case SequenceNode list ->
-                            list.getValue().stream()
-                                    .map(site ->
-                                            new NodeTuple(value(site, "hosts").orElse(site), site));
-                    case null, default -> Stream.empty();
-                };
-        List<NodeTuple> candidates = all.toList();
+        List<NodeTuple> candidates = text.isBlank() ? List.of() : sites(root());
         if (candidates.size() == 1 && standsFor(host, candidates.getFirst())) {
             return candidates.getFirst();
         }
@@ -284,6 +275,63 @@ public record SiteEditor(String text) {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException("no site is configured for the host " + host));
+    }
+
+    private static List<NodeTuple> sites(Node root) {
+        return switch (value(root, SITES).orElse(null)) {
+            case MappingNode mapping -> mapping.getValue();
+            case SequenceNode list ->
+                    list.getValue().stream()
+                            .map(site -> new NodeTuple(value(site, "hosts").orElse(site), site))
+                            .toList();
+            case null, default -> List.of();
+        };
+    }
+
+    /** Returns the hosts of all sites, in lower case. */
+    List<String> hosts() {
+        return Stream.ofNullable(text.isBlank() ? null : parse())
+                .flatMap(root -> sites(root).stream())
+                .flatMap(site -> scalars(site.getKeyNode()).stream())
+                .map(host -> host.toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    /** Returns whether there is a site that serves this host and no other. */
+    boolean hasOwnSite(String host) {
+        return hosts().contains(host) && scalars(site(host).getKeyNode()).size() == 1;
+    }
+
+    /** Returns a site's settings, which are a mapping once the site has been {@link #expanded}. */
+    Node settings(String host) {
+        return site(host).getValueNode();
+    }
+
+    /** Writes a site as a mapping, if it is not one yet. */
+    SiteEditor expanded(String host) {
+        NodeTuple site = site(host);
+        return site.getValueNode() instanceof MappingNode ? this : expand(site);
+    }
+
+    /** Changes the host of a site that has no other hosts. */
+    SiteEditor renamed(String host, String newHost) {
+        Node name = site(host).getKeyNode();
+        Node only = name instanceof SequenceNode list ? list.getValue().getFirst() : name;
+        return host.equals(newHost)
+                ? this
+                : replace(index(only.getStartMark()), end(only), quoted(newHost));
+    }
+
+    /** Sets a key in a mapping to a value that is written in YAML's flow style. */
+    SiteEditor withValue(Node mapping, String key, String value) {
+        return entry(mapping, key)
+                .map(old -> replace(end(old.getKeyNode()), end(old.getValueNode()), ": " + value))
+                .orElseGet(() -> insert((MappingNode) mapping, key + ": " + value));
+    }
+
+    /** Returns the text from which a YAML node was parsed. */
+    String source(Node node) {
+        return text.substring(index(node.getStartMark()), end(node));
     }
 
     /**
@@ -378,8 +426,8 @@ public record SiteEditor(String text) {
                 .stream().anyMatch(same -> value(route, same).isPresent());
     }
 
-    private MappingNode root() {
-        Node file = new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
+    MappingNode root() {
+        Node file = parse();
         Check.argument(
                 file == null || !OriginsFile.isShortForm(file),
                 "origins.yaml consists only of routes; to add sites, first list those routes under"
@@ -388,6 +436,10 @@ public record SiteEditor(String text) {
             return root;
         }
         throw new IllegalArgumentException("the current origins.yaml is not valid");
+    }
+
+    private @Nullable Node parse() {
+        return new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
     }
 
     private SiteEditor insert(CollectionNode<?> into, String entry) {
@@ -464,7 +516,7 @@ public record SiteEditor(String text) {
         return node.getFlowStyle() == FlowStyle.FLOW;
     }
 
-    private static Optional<Node> value(Node node, String key) {
+    static Optional<Node> value(Node node, String key) {
         return entry(node, key).map(NodeTuple::getValueNode);
     }
 
@@ -475,7 +527,7 @@ public record SiteEditor(String text) {
                 .findFirst();
     }
 
-    private static List<String> scalars(Node node) {
+    static List<String> scalars(Node node) {
         Stream<Node> all =
                 node instanceof SequenceNode list ? list.getValue().stream() : Stream.of(node);
         return all.map(each -> each instanceof ScalarNode scalar ? scalar.getValue() : "").toList();

@@ -32,7 +32,7 @@ final class DirectoriesTest {
     void aDirectoryFromTheCommandLineMayBeShared() throws Exception {
         Path site = Files.createDirectory(root.resolve("my site=1"));
         Settings settings = start(site.toString());
-        Origins shared = settings.parseClusterOrigins(settings.arguments());
+        Origins shared = settings.parseClusterOrigins(settings.arguments().text());
         assertThat(shared.routes().all().getFirst().rule().directory())
                 .isEqualTo(new Directory(site.toString(), List.of()));
         assertThat(shared.recognizableSites()).isEmpty();

@@ -1,0 +1,144 @@
+package io.neurocache.neurod.common.config;
+
+import static io.neurocache.neurod.common.config.SiteEditor.items;
+import static io.neurocache.neurod.common.config.SiteEditor.scalars;
+import static io.neurocache.neurod.common.config.SiteEditor.settingsOf;
+import static io.neurocache.neurod.common.config.SiteEditor.value;
+import static java.util.stream.Collectors.joining;
+
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.yaml.snakeyaml.nodes.Node;
+
+/**
+ * Chooses the listeners for an {@link ArgumentMerger}. The listeners of the new arguments replace
+ * those of the previous ones. A listener stays if the operator has configured it, or if other sites
+ * may depend on it.
+ */
+final class ListenerMerger {
+    private static final String LISTEN = "listen";
+    private static final String HTTPS = "https";
+
+    private static final List<Entry> DEFAULTS =
+            Listener.DEFAULTS.stream()
+                    .map(each -> {
+                        String scheme = Units.label(each.scheme());
+                        String text = "{ " + scheme + ": " + each.address().port() + " }";
+                        return new Entry(scheme, each.address(), text, /* isListed= */ false);
+                    })
+                    .toList();
+
+    private final List<Entry> saved;
+    private final List<Entry> previous;
+    private final List<Entry> named;
+    private final boolean namesDefaultSite;
+
+    /**
+     * One listener.
+     *
+     * @param text the listener with all of its settings, in YAML's flow style
+     * @param isListed whether the file lists it, instead of relying on the default
+     */
+    private record Entry(String scheme, HostPort address, String text, boolean isListed) {
+        boolean isAmong(List<Entry> others) {
+            return others.stream()
+                    .anyMatch(
+                            other -> scheme.equals(other.scheme) && address.equals(other.address));
+        }
+
+        boolean clashesWith(Entry other) {
+            return address.port() != 0 && address.port() == other.address.port();
+        }
+
+        boolean servesSameClientsAs(Entry other) {
+            return scheme.equals(other.scheme)
+                    && address.isLoopback() == other.address.isLoopback();
+        }
+    }
+
+    ListenerMerger(SiteEditor saved, SiteEditor previous, SiteEditor arguments) {
+        this.saved = listeners(saved);
+        this.previous = listeners(previous);
+        this.named = listeners(arguments);
+        this.namesDefaultSite = arguments.hosts().contains(HostMap.ANY);
+    }
+
+    private static List<Entry> listeners(SiteEditor file) {
+        if (file.text().isBlank()) {
+            return List.of();
+        }
+        if (value(file.root(), LISTEN).isEmpty()) {
+            return file.hosts().isEmpty() ? List.of() : DEFAULTS;
+        }
+        return items(file.root(), LISTEN).stream().map(ListenerMerger::read).toList();
+    }
+
+    private static Entry read(Node listener) {
+        String scheme = value(listener, HTTPS).isPresent() ? HTTPS : "http";
+        String address = value(listener, scheme).map(node -> scalars(node).getFirst()).orElse("");
+        String text =
+                settingsOf(listener).stream()
+                        .map(key -> key + ": " + flow(value(listener, key).orElseThrow()))
+                        .collect(joining(", ", "{ ", " }"));
+        return new Entry(scheme, ListenersReader.address(address), text, /* isListed= */ true);
+    }
+
+    private static String flow(Node value) {
+        List<String> quoted = scalars(value).stream().map(each -> '"' + each + '"').toList();
+        return quoted.size() == 1 ? quoted.getFirst() : quoted.toString();
+    }
+
+    /** Sets the listeners in a file that has only the sites that the arguments name. */
+    SiteEditor alone(SiteEditor file) {
+        return merge(file, this::isOperators);
+    }
+
+    /** Sets the listeners in a file that also has other sites, which must stay reachable. */
+    SiteEditor besideOtherSites(SiteEditor file) {
+        return merge(
+                file,
+                old -> isOperators(old) || named.stream().noneMatch(old::servesSameClientsAs));
+    }
+
+    private boolean isOperators(Entry listener) {
+        return listener.isListed && !listener.isAmong(previous);
+    }
+
+    private SiteEditor merge(SiteEditor file, Predicate<Entry> stays) {
+        // Without --listen, a public site uses the operator's own ports instead of 80 and 443.
+        boolean hasOwnPorts =
+                named.equals(DEFAULTS)
+                        && saved.stream()
+                                .anyMatch(old -> isOperators(old) && old.scheme.equals(HTTPS));
+        List<Entry> wanted = hasOwnPorts ? List.of() : named;
+        List<Entry> merged = new ArrayList<>(saved);
+        merged.removeIf(old ->
+                !old.isAmong(named)
+                        && (!stays.test(old) || wanted.stream().anyMatch(old::clashesWith)));
+        wanted.stream().filter(each -> !each.isAmong(saved)).forEach(merged::add);
+        if (merged.equals(saved)) {
+            return file;
+        }
+        if (merged.equals(DEFAULTS)) {
+            boolean isListed = value(file.root(), LISTEN).isPresent();
+            return isListed ? file.withoutKey(file.root(), LISTEN) : file;
+        }
+        return file.withValue(
+                file.root(), LISTEN, merged.stream().map(Entry::text).toList().toString());
+    }
+
+    /**
+     * Returns whether the arguments ask for a default site on loopback, but the given file also
+     * listens on other addresses.
+     */
+    boolean exposesLocalSite(SiteEditor file) {
+        return namesDefaultSite
+                && named.stream().allMatch(each -> each.address.isLoopback())
+                && !listeners(file).stream().allMatch(each -> each.address.isLoopback());
+    }
+}

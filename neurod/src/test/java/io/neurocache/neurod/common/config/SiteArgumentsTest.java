@@ -1,0 +1,257 @@
+package io.neurocache.neurod.common.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.neurocache.edge.model.config.Listener;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which configuration a node starts with after its site arguments have changed. */
+class SiteArgumentsTest {
+    private static final String LOCAL = "localhost:3000";
+    private static final String PUBLIC = "shop.example=localhost:3000 --acme you@example.com";
+    private static final List<String> COMMANDS =
+            List.of(LOCAL, LOCAL + " --preset generic", "FOLDER", PUBLIC);
+
+    @TempDir Path root;
+    private Path data;
+    private String active = "";
+
+    @BeforeEach
+    void createDirectories() throws IOException {
+        data = Files.createDirectory(root.resolve("data"));
+        Files.createDirectory(root.resolve("public"));
+    }
+
+    private Settings read(String command) throws ConfigException {
+        String[] words = command.replace("FOLDER", root + "/public").split(" ");
+        return Settings.read(Options.parse(List.of(words), Map.of("NEURO_DATA_DIR", "" + data)));
+    }
+
+    /** Reads the settings, and leaves the data directory as a node that runs with them does. */
+    private Settings start(String command) throws Exception {
+        Settings settings = read(command);
+        String before = active;
+        active = settings.origins().text();
+        settings.arguments().record(data, settings.sharedFiles(), List.of(before, active));
+        if (!before.isEmpty()) {
+            apply(active);
+        }
+        return settings;
+    }
+
+    private void apply(String text) throws IOException {
+        active = text;
+        Files.writeString(data.resolve("origins.yaml"), text);
+    }
+
+    private void set(String path, String... settings) throws IOException {
+        List<String> paths = path.isEmpty() ? List.of() : List.of(path);
+        apply(new SiteEditor(active).setAll("", paths, List.of(settings)).text());
+    }
+
+    private static List<String> listeners(Settings settings) {
+        return settings.origins().listeners().stream()
+                .map(each -> each.address().toString())
+                .toList();
+    }
+
+    static Stream<List<String>> threeCommands() {
+        return IntStream.range(0, 64)
+                .mapToObj(n -> Stream.of(n / 16, n / 4 % 4, n % 4).map(COMMANDS::get).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("threeCommands")
+    void everyCommandServesWhatItNamesAndKeepsTheRestrictions(List<String> commands)
+            throws Exception {
+        start(commands.getFirst());
+        set("", "deny=203.0.113.7");
+        set("/account/**", "cache=off");
+
+        for (String command : commands) {
+            Origins origins = start(command).origins();
+
+            boolean isPublic = command.equals(PUBLIC);
+            assertThat(origins.routes().sites().hosts())
+                    .containsExactly(isPublic ? "shop.example" : "*");
+            assertThat(origins.listeners().equals(Listener.DEFAULTS)).isEqualTo(isPublic);
+            assertThat(origins.acme() != null).isEqualTo(isPublic);
+            assertThat(active.contains("http: serve")).isEqualTo(!isPublic);
+            assertThat(active)
+                    .contains(command.equals("FOLDER") ? root + "/public" : LOCAL)
+                    .contains("deny: 203.0.113.7", "cache: off");
+        }
+    }
+
+    @Test
+    void goingPublicKeepsTheSettingsOfTheSameApplication() throws Exception {
+        start(LOCAL + " --preset generic --observe");
+        set("", "origin=" + LOCAL, "prefetch=warm");
+        set("/api/**", "ttl=1s");
+
+        SiteArguments arguments = start(PUBLIC).arguments();
+
+        assertThat(arguments.keptIn(active))
+                .singleElement()
+                .asString()
+                .startsWith("preset=generic, prefetch and 1 route.");
+        assertThat(arguments.dropped())
+                .containsExactly("observe, because the command no longer has that option.");
+    }
+
+    @Test
+    void anOptionThatIsLeftOutIsRemovedUnlessItWasChangedSince() throws Exception {
+        start(LOCAL + " --preset generic --default-ttl 1m");
+        set("", "default-ttl=1h");
+
+        start(LOCAL);
+
+        assertThat(active).contains("default-ttl: 1h").doesNotContain("preset");
+    }
+
+    @Test
+    void aNamedOptionWinsOnlyWhenTheArgumentsChange() throws Exception {
+        start(LOCAL + " --default-ttl 1m");
+        set("", "ttl=1h", "origin=localhost:4000");
+
+        Settings restarted = start(LOCAL + " --default-ttl 1m");
+        assertThat(restarted.arguments().keptIn(active).getFirst()).startsWith("origin and ttl.");
+
+        start("localhost:4000 --default-ttl 2m");
+        assertThat(active).contains("default-ttl: 2m").doesNotContain(" ttl");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:4000", "FOLDER", "unix:/run/app.sock", "b.example=other:80"})
+    void aNewOriginLosesWhatWidensSharing(String command) throws Exception {
+        start("https://app.internal");
+        apply(
+                """
+                sites:
+                  "*":
+                    origin: https://app.internal
+                    origin-tls: { server-name: app.example }
+                    preset: generic
+                    pass-cookies: [login]
+                    ignore-query: [id]
+                    # Only the office may look.
+                    allow: 192.0.2.0/24
+                    routes:
+                      - ttl: { 404: 1m }
+                        path: /old/**
+                      - { path: /feed, ignore-cache-control: on, ttl: 1s, rate-limit: 9/s }
+                      - { path: /live, ttl: 0s }
+                      - { path: /shop/open, lift: cache }
+                      - { path: /shop/**, cache: off }
+                      - { path: /img/**, origin: "images:80", default-ttl: 1d }
+                """);
+
+        Settings settings = start(command);
+
+        assertThat(active)
+                .doesNotContain("generic", "pass-cookies", "ignore-", "/old", "1s", "lift", "-tls")
+                .contains("# Only the office", "allow:", "{ path: /feed, rate-limit: 9/s }")
+                .contains("ttl: 0s", "cache: off", "default-ttl: 1d");
+        assertThat(settings.arguments().dropped().getFirst())
+                .contains("preset=generic", "ttl in routes", "because the origin has changed");
+    }
+
+    @Test
+    void anotherServerIsNotAnotherApplication() throws Exception {
+        start(LOCAL + " --preset generic");
+        set("", "ttl=1h");
+
+        assertThat(start(LOCAL + " localhost:3001 --preset generic").arguments().dropped())
+                .isEmpty();
+        assertThat(active).contains("ttl: 1h", "localhost:3001");
+    }
+
+    @Test
+    void sitesThatAreNoLongerNamedStayEvenIfTheyAreFolders() throws Exception {
+        start("a.example=FOLDER b.example=localhost:3000");
+        start("b.example=localhost:4000");
+        start("c.example=localhost:5000");
+
+        Settings restarted = read("c.example=localhost:5000");
+
+        assertThat(restarted.origins().routes().sites().hosts())
+                .containsExactlyInAnyOrder("a.example", "b.example", "c.example");
+        assertThat(restarted.arguments().keptIn(active).getFirst())
+                .startsWith("a.example and b.example, which the command does not name.");
+    }
+
+    @Test
+    void aFolderStopsBeingPermittedOnceNoRecentVersionUsesIt() throws Exception {
+        start("FOLDER");
+        String withFolder = active;
+        start(LOCAL);
+        read(LOCAL).checkClusterOrigins(withFolder);
+
+        start("localhost:4000");
+
+        assertThatThrownBy(() -> read("localhost:4000").checkClusterOrigins(withFolder))
+                .hasMessageContaining("--file-dirs");
+    }
+
+    @Test
+    void aLocalSiteNeitherClosesOtherSitesNorBecomesPublic() throws Exception {
+        apply("acme: you@example.com\nsites:\n  a.example: localhost:9000\n");
+
+        Settings settings = start(LOCAL);
+
+        assertThat(listeners(settings))
+                .containsExactly("0.0.0.0:80", "0.0.0.0:443", "127.0.0.1:8088");
+        assertThat(settings.origins().acme()).isNotNull();
+        assertThat(active).containsOnlyOnce("allow: [127.0.0.0/8, \"::1\"]");
+    }
+
+    @Test
+    void theOperatorsPortsAndAuthorityStay() throws Exception {
+        apply(
+                """
+                listen:
+                  - https: 8443
+                    public-port: 443
+                acme: { email: old@example.com, directory: "https://ca.example/acme" }
+                sites: [{ hosts: [shop.example, www.shop.example], origin: "localhost:3000" }]
+                """);
+
+        assertThat(listeners(start(PUBLIC))).containsExactly("0.0.0.0:8443");
+        assertThat(active).contains("you@example.com", "ca.example", "www.shop.example");
+
+        Settings moved = start(PUBLIC + " --listen 9443");
+        assertThat(listeners(moved)).containsExactly("0.0.0.0:8443", "0.0.0.0:9443");
+        assertThat(moved.origins().listeners().getFirst().publicPort()).isEqualTo(443);
+    }
+
+    @Test
+    void aMemberOfAClusterKeepsTheSharedConfiguration() throws Exception {
+        start(LOCAL);
+        set("", "ttl=1h");
+        Identity.first(1).with("", List.of("b.example:7000"), "").write(data);
+
+        assertThat(read(PUBLIC).origins().text()).isEqualTo(active);
+    }
+
+    @Test
+    void anAccessRuleThatCannotStayPreventsTheStart() throws Exception {
+        start(LOCAL);
+        apply("sites: { \"*\": { respond: 403 } }");
+
+        assertThatThrownBy(() -> read("localhost:4000"))
+                .hasMessageContaining("cannot be combined with the saved configuration");
+    }
+}
