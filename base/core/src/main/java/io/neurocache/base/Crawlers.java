@@ -56,6 +56,11 @@ public final class Crawlers {
         return false;
     }
 
+    /** Returns whether a {@code User-Agent} value claims to be a browser, and names no crawler. */
+    public static boolean isBrowser(String userAgent) {
+        return userAgent.startsWith("Mozilla/") && !matches(userAgent);
+    }
+
     /** Returns the same bit for both cases of a letter, and no bit for other characters. */
     private static int bit(char character) {
         int index = (character | 0x20) - 'a';

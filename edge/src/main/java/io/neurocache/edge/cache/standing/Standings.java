@@ -76,9 +76,8 @@ public final class Standings {
         RequestHead request = exchange.request();
         Fields fields = request.fields();
         String userAgent = field(fields, "User-Agent");
-        boolean isCrawler = Crawlers.matches(userAgent);
         // Search engines load style sheets too, from so many addresses that each must not count.
-        Level level = isCrawler ? Level.UNKNOWN : levelOf(Client.of(exchange));
+        Level level = Crawlers.matches(userAgent) ? Level.UNKNOWN : levelOf(Client.of(exchange));
         boolean hasCookies = fields.contains("Cookie");
         if (level == Level.KNOWN) {
             return new Standing(Kind.KNOWN, hasCookies, "");
@@ -89,7 +88,7 @@ public final class Standings {
                 || !exchange.upgrade().isEmpty()) {
             return new Standing(Kind.WRITER, hasCookies, "");
         }
-        if (isCrawler || !userAgent.startsWith("Mozilla/")) {
+        if (!Crawlers.isBrowser(userAgent)) {
             return new Standing(Kind.TOOL, hasCookies, toolName(userAgent));
         }
         if (level == Level.PROVED) {

@@ -305,6 +305,21 @@ class FloodTest {
     }
 
     @Test
+    void aCrawlerThatLoadsStyleSheetsDoesNotBecomeKnown() throws IOException {
+        List<Client> crawlers = Stream.generate(Client::new).limit(60).toList();
+        for (Client each : crawlers) {
+            each.with("User-Agent", CRAWLER).loadSheet("/site.css");
+        }
+        Client known = new Client().loadSheet("/site.css");
+        flood(() -> crawlers.get(scraped.size() % 60).begin("GET", "/history/" + scraped.size()));
+        pass(Duration.ofSeconds(30));
+
+        for (int page = 0; page < 5; page++) {
+            assertThat(known.get("/history/known").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void askingForAnImageDoesNotMakeAScraperKnown() throws IOException {
         List<Client> botnet = Stream.generate(Client::new).limit(60).toList();
         Client known = new Client().loadSheet("/site.css");

@@ -73,10 +73,10 @@ final class OverloadDetector {
 
     private final Deque<Sample> window = new ArrayDeque<>();
 
-    /** The average number of calls per second while the origin is not struggling. */
+    /** The average number of calls per second while the origin keeps up with its load. */
     private double usualCalls;
 
-    /** The average of the time that those calls took, in seconds per second. */
+    /** The average number of those calls that are in progress at the same time. */
     private double usualWork;
 
     private int usualSeconds;

@@ -61,7 +61,7 @@ public enum PageView {
 
     private static boolean isBrowser(Fields fields) {
         String agent = fields.first("User-Agent");
-        return agent != null && agent.startsWith("Mozilla/") && !Crawlers.matches(agent);
+        return agent != null && Crawlers.isBrowser(agent);
     }
 
     private static boolean startsWith(Fields fields, String name, String prefix) {
