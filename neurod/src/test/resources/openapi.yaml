@@ -105,7 +105,7 @@ paths:
         add: The host of a site to add.
         origin: The origin of the site to add.
         acme: Your email address for the certificate authority.
-        remove: The host of a site to remove.
+        remove: The hosts of a site to remove, separated by commas.
         site: The host of a site to change.
         path: The path patterns of the route to change, separated by line feeds.
         unset: The keys of the settings to remove, separated by line feeds.

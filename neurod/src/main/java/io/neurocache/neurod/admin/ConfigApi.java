@@ -191,7 +191,9 @@ record ConfigApi(
     }
 
     static String edit(String text, Query query) {
-        SiteEditor file = new SiteEditor(text);
+        String email = query.text("acme");
+        // The listeners come first, because they decide whether a new site redirects to HTTPS.
+        SiteEditor file = email.isEmpty() ? new SiteEditor(text) : new SiteEditor(text).withHttps();
         if (query.values().containsKey("site")) {
             List<String> paths = query.text("path").lines().toList();
             for (String key : query.text("unset").lines().toList()) {
@@ -199,11 +201,13 @@ record ConfigApi(
             }
             file = file.setAll(query.text("site"), paths, query.text("set").lines().toList());
         } else if (query.values().containsKey("add")) {
-            file = file.add(query.text("add"), query.text("origin"));
+            String host = query.text("add");
+            file =
+                    file.add(host, query.text("origin"))
+                            .setAll(host, List.of(), query.text("set").lines().toList());
         } else {
             file = file.remove(query.text("remove"));
         }
-        String email = query.text("acme");
         return (email.isEmpty() ? file : file.withAcme(email)).text();
     }
 
@@ -297,11 +301,13 @@ record ConfigApi(
 
     /**
      * Warns of new origins that this node cannot connect to, of new rules that are probably
-     * mistakes, and of a file that replaces all sites.
+     * mistakes, of a file that replaces all sites, and of local sites that become public.
      */
     private List<String> warnings(String current, String text) throws InterruptedException {
-        Routes before = routesIn(current);
-        Routes after = routesIn(text);
+        Origins old = parse(current);
+        Origins next = parse(text);
+        Routes before = old.routes();
+        Routes after = next.routes();
         List<OriginAddress> added = new ArrayList<>(originsIn(after));
         added.removeAll(originsIn(before));
         List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
@@ -317,7 +323,22 @@ record ConfigApi(
                     "this file serves none of the current sites; neuroctl config rollback restores"
                             + " them, and neuroctl site set changes a site without replacing it");
         }
+        List<String> kept =
+                hosts.stream().filter(after.sites().hosts()::contains).sorted().toList();
+        if (!kept.isEmpty() && !old.listeners().isEmpty() && !isPublic(old) && isPublic(next)) {
+            warnings.add(
+                    "after a restart, other machines can also reach the sites that are only local"
+                            + " now (%s); remove those that must stay private"
+                                    .formatted(
+                                            String.join(", ", kept)
+                                                    .replaceFirst(
+                                                            "^\\*(?=,|$)", "the default site")));
+        }
         return warnings;
+    }
+
+    private static boolean isPublic(Origins origins) {
+        return origins.listeners().stream().anyMatch(each -> !each.address().isLoopback());
     }
 
     private static List<OriginAddress> originsIn(Routes routes) {
@@ -328,12 +349,12 @@ record ConfigApi(
                 .toList();
     }
 
-    private Routes routesIn(String text) {
+    private Origins parse(String text) {
         try {
-            return settings.parseClusterOrigins(text).routes();
+            return settings.parseClusterOrigins(text);
         } catch (ConfigException _) {
             // The current configuration may be unusable, in which case all origins count as new.
-            return Routes.NONE;
+            return Origins.NONE;
         }
     }
 

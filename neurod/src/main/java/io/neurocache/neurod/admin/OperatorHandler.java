@@ -252,7 +252,10 @@ public final class OperatorHandler implements ExchangeHandler {
     private void admin(Exchange exchange, String path) throws RequestException {
         switch (path) {
             case "/admin/origins" -> json(exchange, _ -> OriginsJson.routes(origins.routes()));
-            case "/admin/sites" -> json(exchange, _ -> OriginsJson.sites(origins, edge));
+            case "/admin/sites" ->
+                    json(
+                            exchange,
+                            _ -> OriginsJson.sites(origins, edge, metrics.parts().certificates()));
             case "/admin/cookies" -> json(exchange, _ -> cookies.list());
             case "/admin/cookies/clear" ->
                     post(

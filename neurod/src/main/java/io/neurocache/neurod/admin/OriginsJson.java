@@ -11,11 +11,14 @@ import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
+import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Preset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +32,30 @@ final class OriginsJson {
         return new AdminReply.Routes(routes.all().stream().map(OriginsJson::route).toList());
     }
 
-    static AdminReply.Sites sites(Origins origins, Edge edge) {
+    static AdminReply.Sites sites(Origins origins, Edge edge, CertificateManager orders) {
         return new AdminReply.Sites(
                 origins.routes().sites().hosts().stream()
                         .sorted()
-                        .map(host -> site(origins, edge, host))
-                        .toList());
+                        .map(host -> site(origins, edge, host, orders.failure(host)))
+                        .toList(),
+                Stream.of(Preset.values())
+                        .map(each -> new AdminReply.PresetName(each.label(), each.application()))
+                        .toList(),
+                origins.acme() != null);
     }
 
+    /** Describes a host for a caller that does not report failed certificate orders. */
     static AdminReply.Site site(Origins origins, Edge edge, String host) {
+        return site(origins, edge, host, "");
+    }
+
+    /**
+     * Describes a host.
+     *
+     * @param failure why the last order of its certificate failed, or an empty string
+     */
+    static AdminReply.Site site(Origins origins, Edge edge, String host, String failure) {
+        Site site = Objects.requireNonNull(origins.routes().sites().find(host), host);
         ServerCertificates certificates = edge.certificates();
         List<String> addresses =
                 origins.routes().all().stream()
@@ -56,7 +74,18 @@ final class OriginsJson {
                 addresses,
                 origins.describeCertificate(host, used),
                 expires,
-                application(origins.routes(), host));
+                application(origins.routes(), host),
+                settings(origins, site),
+                expires == 0 ? new CertificateAdvice(origins, edge).of(site, host, failure) : null);
+    }
+
+    private static AdminReply.SiteSettings settings(Origins origins, Site site) {
+        return new AdminReply.SiteSettings(
+                site.origins().stream().map(OriginAddress::toString).toList(),
+                origins.recognizable().containsAll(site.hosts())
+                        ? Preset.AUTO
+                        : Preset.of(site.rules()).map(Preset::label).orElse("none"),
+                site.servesHttp() ? "serve" : "redirect");
     }
 
     /**

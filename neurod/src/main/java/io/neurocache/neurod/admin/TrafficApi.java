@@ -200,8 +200,13 @@ record TrafficApi(
     }
 
     private List<AdminReply.Site> describe(List<String> hosts) {
+        Origins current = origins.get();
         return hosts.stream()
-                .map(host -> OriginsJson.site(origins.get(), node.edge(), host))
+                // The site may have been removed while the other nodes were reporting.
+                .filter(current.routes().sites().hosts()::contains)
+                .map(host ->
+                        OriginsJson.site(
+                                current, node.edge(), host, node.certificates().failure(host)))
                 .toList();
     }
 

@@ -281,6 +281,10 @@ public final class Routes {
                 .toList();
     }
 
+    public boolean hasTrustedProxies() {
+        return !trustedProxies.isEmpty();
+    }
+
     /** Returns whether an address belongs to a trusted proxy. */
     public boolean trusts(InetAddress address) {
         return AddressRange.anyContains(trustedProxies, address);

@@ -201,7 +201,18 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * no outstanding failures.
      */
     public String problem() {
-        return failures.values().stream().findFirst().orElse("");
+        return failures.entrySet().stream()
+                .findFirst()
+                .map(failure -> failure.getKey() + ": " + failure.getValue())
+                .orElse("");
+    }
+
+    /**
+     * Returns why a host's last order failed, or an empty string if it did not fail or this node is
+     * not the leader.
+     */
+    public String failure(String host) {
+        return failures.getOrDefault(host, "");
     }
 
     public long issued() {
@@ -276,8 +287,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             }
         } else if (plan.failures() > 0) {
             failures.putIfAbsent(
-                    host,
-                    host + ": the last order did not succeed; next attempt at " + plan.next());
+                    host, "the last order did not succeed; next attempt at " + plan.next());
         } else {
             failures.remove(host);
             if (isInFile(host, certificate)) {
@@ -437,7 +447,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                                 + MAX_ORDER_TIME.toMinutes()
                                 + " min"
                         : reason(cause);
-        failures.put(host, host + ": " + reason);
+        failures.put(host, reason);
         LOG.warn(
                 "{}: cannot obtain a certificate: {}; next attempt at {}",
                 host,

@@ -66,7 +66,7 @@ public enum Preset {
     GENERIC;
 
     /** The value of the {@code preset} key that enables recognition. It is the default. */
-    static final String AUTO = "auto";
+    public static final String AUTO = "auto";
 
     /** The end of the summary of a preset under which unknown cookies do not count as logins. */
     private static final String HIDDEN_COOKIES =

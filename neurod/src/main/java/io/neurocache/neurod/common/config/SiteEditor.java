@@ -44,15 +44,40 @@ public record SiteEditor(String text) {
     /** Adds a site, written in the same YAML style as the existing sites. */
     public SiteEditor add(String host, String origin) {
         SiteEditor added = withSite(host, origin);
-        MappingNode root = added.root();
-        // Serve plain HTTP if there is neither an HTTPS listener nor a trusted proxy, because a
-        // redirect to HTTPS would lead nowhere.
-        boolean isPlain =
-                value(root, "trusted-proxies").isEmpty()
+        // A redirect to HTTPS would lead nowhere.
+        return added.plainListeners().isPresent()
+                ? added.set(host, List.of(), "http=serve")
+                : added;
+    }
+
+    /** Returns the listeners, if neither one of them nor a trusted proxy provides HTTPS. */
+    private Optional<SequenceNode> plainListeners() {
+        Node root = new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
+        return root != null
+                        && value(root, "trusted-proxies").isEmpty()
                         && value(root, "listen").orElse(root) instanceof SequenceNode all
                         && !all.getValue().isEmpty()
-                        && all.getValue().stream().noneMatch(each -> has(each, "https"));
-        return isPlain ? added.set(host, List.of(), "http=serve") : added;
+                        && all.getValue().stream().noneMatch(each -> has(each, "https"))
+                ? Optional.of(all)
+                : Optional.empty();
+    }
+
+    /**
+     * Adds listeners on ports 80 and 443 if the sites could otherwise only be reached over plain
+     * HTTP. The existing listeners stay.
+     */
+    public SiteEditor withHttps() {
+        SequenceNode all = plainListeners().orElse(null);
+        if (all == null) {
+            return this;
+        }
+        boolean hasPort80 =
+                all.getValue().stream()
+                        .flatMap(each -> value(each, "http").stream())
+                        .flatMap(address -> scalars(address).stream())
+                        .anyMatch(address -> address.matches("(.*:)?80"));
+        String listener = hasPort80 ? "{ https: 443 }" : "{ http: 80 }";
+        return insert(all, isFlow(all) ? listener : "- " + listener).withHttps();
     }
 
     SiteEditor withSite(String host, String origin) {
@@ -95,15 +120,21 @@ public record SiteEditor(String text) {
     }
 
     /**
-     * Removes the site that serves the given host.
+     * Removes a site.
      *
+     * @param hosts all hosts of the site, separated by commas
      * @throws IllegalArgumentException if there is no such site, or if the site also serves other
      *     hosts
      */
-    public SiteEditor remove(String host) {
-        NodeTuple site = site(host);
-        if (!host.isEmpty() && scalars(site.getKeyNode()).size() > 1) {
-            throw new IllegalArgumentException("no site has " + host + " as its only host");
+    public SiteEditor remove(String hosts) {
+        List<String> named = List.of(hosts.split(",", -1));
+        NodeTuple site = site(named.getFirst());
+        List<String> own = scalars(site.getKeyNode());
+        if (!hosts.isEmpty()
+                && Math.max(own.size(), named.size()) > 1
+                && !lowercase(own).equals(lowercase(named))) {
+            throw new IllegalArgumentException(
+                    "to remove this site, name all of its hosts: " + String.join(",", own));
         }
         CollectionNode<?> sites = (CollectionNode<?>) value(root(), SITES).orElseThrow();
         Node first = sites instanceof SequenceNode ? site.getValueNode() : site.getKeyNode();
@@ -531,6 +562,12 @@ public record SiteEditor(String text) {
         Stream<Node> all =
                 node instanceof SequenceNode list ? list.getValue().stream() : Stream.of(node);
         return all.map(each -> each instanceof ScalarNode scalar ? scalar.getValue() : "").toList();
+    }
+
+    private static Set<String> lowercase(List<String> hosts) {
+        return hosts.stream()
+                .map(host -> host.toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
     }
 
     private static String scalar(String value) {

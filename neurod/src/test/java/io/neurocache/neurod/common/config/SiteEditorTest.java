@@ -299,6 +299,31 @@ class SiteEditorTest {
     }
 
     @Test
+    void aSiteWithSeveralHostsIsRemovedOnlyByAllOfThem() throws ConfigException {
+        SiteEditor file =
+                new SiteEditor("sites: [{ hosts: [a, b], origin: 81 }, { hosts: c, origin: 82 }]");
+        assertEquals(Set.of("c"), hosts(file.remove("B,a")));
+        assertThatThrownBy(() -> file.remove("a")).hasMessageEndingWith("a,b");
+        assertThatThrownBy(() -> file.remove("c,a")).hasMessageEndingWith(": c");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    listen: [{ http: 8088 }] | listen: [{ http: 8088 }, { http: 80 }, { https: 443 }]
+                    listen: [{ http: 80 }] | listen: [{ http: 80 }, { https: 443 }]
+                    listen: [{ https: 8443 }] | listen: [{ https: 8443 }]
+                    listen: [] | listen: []
+                    { listen: [http: 81], trusted-proxies: a } | { listen: [http: 81], trusted-proxies: a }
+                    '' | ''
+                    """)
+    void listenersAreAddedOnlyIfNothingProvidesHttps(String before, String after) {
+        assertEquals(after, new SiteEditor(before).withHttps().text());
+    }
+
+    @Test
     void noArgumentCanAddOtherKeys() {
         SiteEditor file = new SiteEditor("sites: {}\nacme: { email: a@b }\n");
         assertThrows(IllegalArgumentException.class, () -> file.add("a: b\nx", "http://a"));

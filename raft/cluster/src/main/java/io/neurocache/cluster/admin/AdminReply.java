@@ -90,8 +90,16 @@ public interface AdminReply {
      */
     record SiteCookies(String site, List<String> names, boolean overflowed) {}
 
-    /** A response that lists the configured sites. */
-    record Sites(List<Site> sites) {}
+    /**
+     * A response that lists the configured sites.
+     *
+     * @param presets the presets from which a site can choose
+     * @param acme whether the cluster obtains certificates through ACME
+     */
+    record Sites(List<Site> sites, List<PresetName> presets, boolean acme) {}
+
+    /** A value of the {@code preset} setting, and the application that it is for. */
+    record PresetName(String preset, String application) {}
 
     /**
      * A site's host name and origins, with a human-readable description of its certificate's
@@ -102,6 +110,8 @@ public interface AdminReply {
      * @param expiresMs the certificate's expiration time, or 0 if the certificate is not trusted by
      *     browsers
      * @param application the site's application, or null if no preset applies
+     * @param missingCertificate why the host has no trusted certificate, or null if it has one or
+     *     needs none
      */
     record Site(
             String host,
@@ -109,7 +119,21 @@ public interface AdminReply {
             List<String> origins,
             String certificate,
             long expiresMs,
-            @Nullable Application application) {}
+            @Nullable Application application,
+            SiteSettings settings,
+            @Nullable MissingCertificate missingCertificate) {}
+
+    /**
+     * The basic settings of a site, as the operator has chosen them.
+     *
+     * @param origins the site's own origins, without those of its routes
+     * @param preset the name of a preset, or {@code auto} or {@code none}
+     * @param http {@code serve} or {@code redirect}
+     */
+    record SiteSettings(List<String> origins, String preset, String http) {}
+
+    /** Why a host has no certificate that browsers trust, and what the operator should do. */
+    record MissingCertificate(String cause, String nextStep) {}
 
     /**
      * The application whose preset applies to a site.
