@@ -140,6 +140,7 @@ test("a lifetime and a new site are previewed, applied and undone", async ({ pag
     await button(page, "Add a site").click();
     await page.getByLabel("Host name").fill("blog.example.com");
     await page.getByLabel("Origin server").fill("3000");
+    await page.getByLabel("HTTPS").selectOption("own");
     await button(page, "Show the change").click();
     expect(await apply(3)).toMatch(/blog\.example\.com.*3000/s);
 

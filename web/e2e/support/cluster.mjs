@@ -26,8 +26,11 @@ export class Cluster {
     origin = new Origin();
     nodes = [];
 
-    /** Starts the nodes and waits until all have a leader. Call `stop` even if this fails. */
-    async start(size, hosts) {
+    /**
+     * Starts the nodes and waits until all have a leader. Call `stop` even if this fails.
+     * `nodeArguments` receives this cluster, and returns further arguments for its nodes.
+     */
+    async start(size, hosts, nodeArguments = () => []) {
         await this.origin.start();
         this.#reservation = await reservePorts();
         const { port } = this.#reservation.address();
@@ -44,8 +47,14 @@ export class Cluster {
             this.originsFile = this.#write("origins.yaml", this.origin.configFor(hosts));
             options.push("--origins", this.originsFile);
         }
+        options.push(...nodeArguments(this));
         this.nodes = members.map((member) => this.#launch(member, options));
         for (const node of this.nodes) await this.#awaitLeader(node);
+    }
+
+    /** The path of a folder that is deleted together with the cluster. */
+    get folder() {
+        return this.#folder;
     }
 
     #write(name, text) {
@@ -117,7 +126,7 @@ export class Cluster {
  * before they start, so they cannot use port 0. The blocks lie below the ports that the system
  * gives to outgoing connections.
  */
-async function reservePorts() {
+export async function reservePorts() {
     for (let port = PORTS.first; port < PORTS.end; port += PORTS.perCluster) {
         const server = createServer().listen(port, "127.0.0.1");
         try {

@@ -23,10 +23,12 @@ export const test = base.extend({
     ownNodes: [0, { option: true }],
     /** The host names of the dedicated cluster's sites, separated by spaces. */
     sites: [SITE, { option: true }],
+    /** Holds a function `of` that returns further arguments for the dedicated cluster's nodes. */
+    nodeArguments: [{ of: () => [] }, { option: true }],
     /** The scope of the page's session. */
     scope: ["admin", { option: true }],
 
-    cluster: async ({ ownNodes, sites }, use, testInfo) => {
+    cluster: async ({ ownNodes, sites, nodeArguments }, use, testInfo) => {
         if (ownNodes === 0) {
             const shared = JSON.parse(process.env.E2E_SHARED_NODES);
             const nodes = shared.map((each) => new NodeClient(each));
@@ -36,7 +38,7 @@ export const test = base.extend({
         }
         const cluster = new Cluster();
         try {
-            await cluster.start(ownNodes, sites.split(" ").filter(Boolean));
+            await cluster.start(ownNodes, sites.split(" ").filter(Boolean), nodeArguments.of);
             await use(cluster);
             await attachLogsOfFailure(cluster.nodes, testInfo);
         } finally {

@@ -8,6 +8,7 @@ const SHARED = { "cache-control": "public, max-age=3600" };
 const PRIVATE = { "cache-control": "no-store" };
 const PAGES = {
     "/cart": [200, { "cache-control": "max-age=60", "set-cookie": "session=1" }],
+    "/site.css": [200, { ...SHARED, "content-type": "text/css" }],
     "/search": [200, PRIVATE],
     "/wp-login.php": [404, PRIVATE],
 };

@@ -17,7 +17,7 @@ export interface Change {
      * version.
      */
     base?: number;
-    /** The equivalent neuroctl command. */
+    /** The equivalent neuroctl commands, one on each line, or an empty string if there are none. */
     command: string;
 }
 

@@ -17,7 +17,15 @@ export function ChangeDialog({ change, onClose }: { change: Change | null; onClo
     );
 }
 
-function Review({ change, onClose }: { change: Change; onClose: () => void }) {
+interface ReviewProps {
+    change: Change;
+    onClose: () => void;
+    /** Returns to the form that the change came from, if there is one. */
+    onBack?: () => void;
+}
+
+/** The contents of a {@link ChangeDialog}, for a dialog that shows a form first. */
+export function Review({ change, onClose, onBack }: ReviewProps) {
     const [shown, setShown] = useState<Preview | null>(null);
     const [applied, setApplied] = useState<Applied | null>(null);
     const [undone, setUndone] = useState<Applied | null>(null);
@@ -44,7 +52,7 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
                     Warning: {warning}
                 </p>
             ))}
-            {isRefused ? <FileChange shown={shown} /> : <Command line={change.command} />}
+            {isRefused ? <FileChange shown={shown} /> : <Commands lines={change.command} />}
             <div role="status">
                 {isSame ? (
                     <p className="message good">origins.yaml already contains this change.</p>
@@ -61,6 +69,12 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
                 </p>
             )}
             <div className="dialog-end">
+                {onBack === undefined || applied !== null ? null : (
+                    // biome-ignore lint/a11y/noAutofocus: the form that had the focus is gone.
+                    <button type="button" autoFocus onClick={onBack}>
+                        Back
+                    </button>
+                )}
                 {shown === null || applied === null || undone !== null ? null : (
                     <button
                         type="button"
@@ -88,6 +102,12 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
             </div>
         </div>
     );
+}
+
+function Commands({ lines }: { lines: string }) {
+    return lines
+        .split("\n")
+        .map((line) => (line === "" ? null : <Command key={line} line={line} />));
 }
 
 const PATCH_NAME = "origins.patch";

@@ -1,13 +1,15 @@
+import { useState } from "react";
 import type { Change } from "../api/config";
 import { duration, timeBefore } from "../domain/format";
 import { keyOf, kindOf, offeredLimit } from "../domain/problems";
 import { shellQuote } from "../domain/shellQuote";
-import { siteName } from "../domain/siteTraffic";
+import { type Site, siteName, withoutCertificate } from "../domain/siteTraffic";
 import { explainQuery } from "../screens/screens";
 import type { FoundFindings } from "../store/findings";
 import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { linkTo } from "../store/location";
-import type { ShownProblem } from "../store/traffic";
+import { type ShownProblem, useService } from "../store/traffic";
+import { ChangeDialog } from "./ChangeDialog";
 import { Link } from "./Link";
 import { StatusSign } from "./StatusSign";
 
@@ -68,6 +70,44 @@ export function Problems({ problems, failing, found, lastEndedAt, onChosen }: Pr
             <LimitButton problem={problem} onChosen={onChosen} />
         </article>
     ));
+}
+
+/**
+ * Shows the problems as a section of their own, or nothing if there are none. A failed certificate
+ * order is left out if the page already explains it for one of the given `sites`.
+ */
+export function CurrentProblems({
+    found,
+    sites,
+}: {
+    found: FoundFindings;
+    sites: readonly Site[];
+}) {
+    const causes = sites.map(({ hosts }) => withoutCertificate(hosts)?.missing_certificate?.cause);
+    const problems = useService().problems.filter((problem) => {
+        // The message names the node and the host before the authority's reason.
+        const reason = problem.message.split(": ").slice(2).join(": ").replace(/\.$/, "");
+        const isOrder = kindOf(problem) === "certificate-order-failed";
+        return !(isOrder && causes.some((cause) => cause?.includes(reason)));
+    });
+    const [change, setChange] = useState<Change | null>(null);
+    return (
+        <>
+            {problems.length === 0 ? null : (
+                <section aria-label="Problems">
+                    <h2 className="visually-hidden">Problems</h2>
+                    <Problems
+                        problems={problems}
+                        failing={null}
+                        found={found}
+                        lastEndedAt={null}
+                        onChosen={setChange}
+                    />
+                </section>
+            )}
+            <ChangeDialog change={change} onClose={() => setChange(null)} />
+        </>
+    );
 }
 
 /** Shows a button that applies the limit that a problem offers, if it offers one. */

@@ -1,6 +1,12 @@
 import { NO_DATA } from "../domain/format";
 import { shortOrigin } from "../domain/routes";
-import { certificateOf, type Site, siteName } from "../domain/siteTraffic";
+import {
+    certificateOf,
+    type Host,
+    type Site,
+    siteName,
+    withoutCertificate,
+} from "../domain/siteTraffic";
 import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { CachedPages } from "./CachedPages";
 import { Link } from "./Link";
@@ -13,10 +19,12 @@ interface SiteCardProps {
     /** The time that the figures cover, such as "hour". */
     period: string;
     onPurge: () => void;
+    onChange: () => void;
+    onRemove: () => void;
 }
 
-/** Shows a site's application, origins and certificate, its traffic, and a purge button. */
-export function SiteCard({ site, href, period, onPurge }: SiteCardProps) {
+/** Shows a site's application, origins and certificate, its traffic, and its actions. */
+export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: SiteCardProps) {
     const canModify = useCanModify();
     const name = siteName(site.site);
     const origins = new Set(site.hosts.flatMap((host) => host.origins.map(shortOrigin)));
@@ -52,11 +60,25 @@ export function SiteCard({ site, href, period, onPurge }: SiteCardProps) {
                     )}
                 </p>
                 {canModify ? (
-                    <button type="button" onClick={onPurge}>
-                        Purge…
-                    </button>
+                    <div className="buttons">
+                        <button type="button" onClick={onPurge}>
+                            Purge…
+                        </button>
+                        {/* Routes that belong to no site are reported as a site without hosts. */}
+                        {site.hosts.length === 0 ? null : (
+                            <>
+                                <button type="button" onClick={onChange}>
+                                    Change…
+                                </button>
+                                <button type="button" onClick={onRemove}>
+                                    Remove…
+                                </button>
+                            </>
+                        )}
+                    </div>
                 ) : null}
             </header>
+            <MissingCertificate hosts={site.hosts} />
             <CachedPages site={site} period={period} />
             <SiteCharts history={site.history} />
             {application && href === null ? <p className="soft">{application.summary}</p> : null}
@@ -72,5 +94,18 @@ export function Certificate({ site }: { site: Site }) {
         <span className={certificate.tone} title={certificate.detail}>
             {certificate.text}
         </span>
+    );
+}
+
+/** Shows the cause and the next step for the first of the hosts that lacks a certificate. */
+export function MissingCertificate({ hosts }: { hosts: readonly Host[] }) {
+    const host = withoutCertificate(hosts);
+    if (!host?.missing_certificate) return null;
+    return (
+        <div className="notice" data-testid="certificate">
+            <strong>{siteName(host.host)} has no certificate that browsers trust</strong>
+            <p>{host.missing_certificate.cause}</p>
+            <p className="soft">{host.missing_certificate.next_step}</p>
+        </div>
     );
 }

@@ -1,64 +1,62 @@
 import { type FormEvent, type ReactNode, useState } from "react";
 import type { Change } from "../api/config";
 import { call } from "../api/http";
-import { addSite, LIFETIMES, type LifetimeKey, rollBack, setLifetime } from "../domain/changes";
+import { LIFETIMES, type LifetimeKey, rollBack, setLifetime } from "../domain/changes";
 import { useCanModify, useResource } from "../store/hooks";
-import { ChangeDialog } from "./ChangeDialog";
 import { Modal } from "./Modal";
 
 const HISTORY = "/admin/config/history";
 const HISTORY_MS = 5_000;
-const ADD = "Add a site";
+const TITLE = "Change a lifetime";
+
+interface SiteChangesProps {
+    site: string;
+    onAdd: () => void;
+    onChosen: (change: Change) => void;
+}
 
 /**
  * Shows the buttons that edit origins.yaml. The button for changing a lifetime appears only when a
  * site is selected.
  */
-export function SiteChanges({ site }: { site: string }) {
+export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
     const canModify = useCanModify();
-    const [form, setForm] = useState<string | null>(null);
-    const [change, setChange] = useState<Change | null>(null);
+    const [isFormOpen, setFormOpen] = useState(false);
     const { data } = useResource(canModify ? HISTORY : null, HISTORY_MS);
     const last = lastVersion(data);
     // Fetch the version again, because the polled value may predate a recent change. Falling back
     // to the polled value is safe, since the node refuses to undo any version but the latest.
     const undo = async (polled: number) => {
         const history = await call(HISTORY);
-        setChange(rollBack(lastVersion(history.ok ? history.value : null) ?? polled));
+        onChosen(rollBack(lastVersion(history.ok ? history.value : null) ?? polled));
     };
     const choose = (event: FormEvent<HTMLFormElement>) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
         const value = (name: string) => String(data.get(name)).replace(/\s/g, "");
-        setForm(null);
-        setChange(
-            form === ADD
-                ? addSite(value("host"), value("origin"))
-                : setLifetime(site, value("path"), value("key") as LifetimeKey, value("time")),
-        );
+        setFormOpen(false);
+        onChosen(setLifetime(site, value("path"), value("key") as LifetimeKey, value("time")));
     };
     return (
         <div className="buttons">
-            {(site === "" ? [ADD] : ["Change a lifetime", ADD]).map((title) => (
-                <button
-                    key={title}
-                    type="button"
-                    disabled={!canModify}
-                    onClick={() => setForm(title)}
-                >
-                    {title}
+            {site === "" ? null : (
+                <button type="button" disabled={!canModify} onClick={() => setFormOpen(true)}>
+                    {TITLE}
                 </button>
-            ))}
+            )}
+            <button type="button" disabled={!canModify} onClick={onAdd}>
+                Add a site
+            </button>
             {last === undefined ? null : (
                 <button type="button" disabled={!canModify} onClick={() => void undo(last)}>
                     Undo the last change
                 </button>
             )}
-            <Modal isOpen={form !== null} title={form ?? ""} onClose={() => setForm(null)}>
+            <Modal isOpen={isFormOpen} title={TITLE} onClose={() => setFormOpen(false)}>
                 <form className="stack" onSubmit={choose}>
-                    {form === ADD ? SITE : LIFETIME}
+                    {LIFETIME}
                     <div className="dialog-end">
-                        <button type="button" onClick={() => setForm(null)}>
+                        <button type="button" onClick={() => setFormOpen(false)}>
                             Cancel
                         </button>
                         <button type="submit" className="primary">
@@ -67,7 +65,6 @@ export function SiteChanges({ site }: { site: string }) {
                     </div>
                 </form>
             </Modal>
-            <ChangeDialog change={change} onClose={() => setChange(null)} />
         </div>
     );
 }
@@ -92,13 +89,6 @@ function field(name: string, label: string, example: string, required = true): R
         </label>
     );
 }
-
-const SITE = (
-    <>
-        {field("host", "Host name", "shop.example")}
-        {field("origin", "Origin server", "http://10.0.0.5:3000")}
-    </>
-);
 
 const LIFETIME = (
     <>

@@ -1,5 +1,6 @@
 import type { Change } from "../api/config";
 import { shellQuote } from "./shellQuote";
+import type { Host } from "./siteTraffic";
 
 /**
  * The origins.yaml settings that control how long responses are cached, ordered from safest to
@@ -26,12 +27,95 @@ function neuroctl(...words: string[]): string {
     return `neuroctl ${words.map(shellQuote).join(" ")}`;
 }
 
-export function addSite(host: string, origin: string): Change {
+/** The values of the form that adds or changes a site. */
+export interface SiteChoices {
+    host: string;
+    /** The address of a server, several addresses separated by commas, or the path of a folder. */
+    origin: string;
+    preset: string;
+    https: "acme" | "own" | "off";
+    /** The address with which to turn ACME on, or an empty string if it is on already. */
+    email: string;
+}
+
+export const NEW_SITE: SiteChoices = {
+    host: "",
+    origin: "",
+    preset: "auto",
+    https: "acme",
+    email: "",
+};
+
+export function choicesOf({ host, settings }: Host, hasAcme: boolean): SiteChoices {
+    const https = settings.http === "serve" ? "off" : hasAcme ? "acme" : "own";
+    return { host, origin: settings.origins.join(", "), preset: settings.preset, https, email: "" };
+}
+
+export function addSite(choices: SiteChoices): Change {
+    const host = choices.host.trim();
+    const [origin = "", ...others] = originsOf(choices);
+    const set = [
+        ...others.map((each) => `origin+=${each}`),
+        ...(choices.preset === "auto" ? [] : [`preset=${choices.preset}`]),
+        ...(choices.https === "off" ? ["http=serve"] : []),
+    ];
+    const acme = emailOf(choices);
+    const commands = [
+        neuroctl("site", "add", host, origin, ...(acme === "" ? [] : ["--acme", acme])),
+        ...(set.length === 0 ? [] : [neuroctl("site", "set", host, ...set)]),
+    ];
     return {
         title: `Add ${host}`,
-        effect: "All nodes will serve the site, on ports 80 and 443 by default. Afterward, point the site's DNS records at the nodes.",
-        query: { add: host, origin },
-        command: neuroctl("site", "add", host, origin),
+        effect: `All nodes will serve ${host}. Point its DNS records at the nodes.`,
+        query: { add: host, origin, set: set.join("\n"), acme },
+        command: commands.join("\n"),
+    };
+}
+
+/** Returns a change that touches only the settings whose values differ between the two forms. */
+export function changeSite(before: SiteChoices, after: SiteChoices): Change {
+    const site = before.host;
+    const isMoved = originsOf(after).join() !== originsOf(before).join();
+    const set = isMoved
+        ? originsOf(after).map((each, i) => `origin${i > 0 ? "+" : ""}=${each}`)
+        : [];
+    const unset: string[] = [];
+    if (after.preset !== before.preset) {
+        if (after.preset === "auto") unset.push("preset");
+        else set.push(`preset=${after.preset}`);
+    }
+    if (before.https !== "off" && after.https === "off") set.push("http=serve");
+    if (before.https === "off" && after.https !== "off") unset.push("http");
+    const acme = emailOf(after);
+    const words = [...set, ...unset.flatMap((key) => ["--unset", key])];
+    return {
+        title: `Change ${site}`,
+        effect: isMoved
+            ? "All nodes will use the new origin. The site keeps its other settings and routes. Purge it afterward if the new origin has other pages."
+            : "All nodes will use the new settings.",
+        query: { site, set: set.join("\n"), unset: unset.join("\n"), acme },
+        // No command turns ACME on for an existing site.
+        command: acme === "" && words.length > 0 ? neuroctl("site", "set", site, ...words) : "",
+    };
+}
+
+/** A folder is always the only origin, and its path may contain commas and spaces. */
+function originsOf({ origin }: SiteChoices): string[] {
+    return /^\s*\.{0,2}\//.test(origin) ? [origin.trim()] : origin.split(/[\s,]+/).filter(Boolean);
+}
+
+function emailOf({ https, email }: SiteChoices): string {
+    return https === "acme" ? email.trim() : "";
+}
+
+export function removeSite(hosts: readonly Host[]): Change {
+    const names = hosts.map(({ host }) => host);
+    const name = names.map((host) => (host === "*" ? "the default site" : host)).join(", ");
+    return {
+        title: `Remove ${name}`,
+        effect: `All nodes will stop serving ${name}. You can undo this.`,
+        query: { remove: names.join() },
+        command: neuroctl("site", "remove", names.join()),
     };
 }
 

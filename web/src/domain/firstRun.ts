@@ -1,3 +1,4 @@
+import type { Finding, Site } from "./siteTraffic";
 import type { ClusterState } from "./state";
 import { outcomeCounts } from "./traffic";
 
@@ -22,4 +23,13 @@ export function firstSteps(state: ClusterState): FirstSteps {
     }
     const age = state.t - state.since;
     return { hasRequest: requests > 0, hasHit: hits > 0, isNew: age < DAY_MS };
+}
+
+/** The kinds of obstacle that another request overcomes. A finding's id ends with its kind. */
+const PASSING = / (first-visit|expired|variant|evicted|purged)$/;
+
+/** Returns what keeps a site from having its first cached page, or null if nothing is known. */
+export function firstObstacle({ pages }: Site): Finding | null {
+    const { obstacle, cached } = pages;
+    return obstacle && cached === 0 && !PASSING.test(obstacle.id) ? obstacle : null;
 }

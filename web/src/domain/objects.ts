@@ -106,20 +106,6 @@ export function describeRemoval(value: unknown): string {
 }
 
 /**
- * Returns the first site with an origin in the response to GET /admin/sites, or null if there is no
- * such site.
- */
-export function readFirstSite(value: unknown): { url: string; origin: string } | null {
-    const list = isObject(value) && Array.isArray(value.sites) ? value.sites : [];
-    for (const { url, origins } of list.filter(isObject)) {
-        if (/^https?:\/\//.test(String(url)) && Array.isArray(origins) && origins.length > 0) {
-            return { url: String(url), origin: String(origins[0]) };
-        }
-    }
-    return null;
-}
-
-/**
  * The usage of one size class in the slab, the memory-mapped file that holds cached objects (GET
  * /admin/slab).
  */

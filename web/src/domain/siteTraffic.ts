@@ -38,6 +38,18 @@ export interface Host {
      * it.
      */
     expires_ms: number;
+    /** The site's own origins, and its `preset` and `http` settings. */
+    settings: { origins: readonly string[]; preset: string; http: "serve" | "redirect" };
+    /** Why the host has no trusted certificate, if it needs one. */
+    missing_certificate?: { cause: string; next_step: string } | null;
+}
+
+/** The response to GET /admin/sites. */
+export interface SiteList {
+    sites: readonly Host[];
+    presets: readonly { preset: string; application: string }[];
+    /** Whether the cluster obtains certificates through ACME. */
+    acme: boolean;
 }
 
 /** A cause of avoidable origin load, with suggested fixes. */
@@ -213,9 +225,18 @@ export function certificateOf(hosts: readonly Host[], now: number) {
     const [first] = [...hosts].sort((a, b) => a.expires_ms - b.expires_ms);
     if (first === undefined) return null;
     const detail = `${first.host}: ${first.certificate}`;
-    if (first.expires_ms === 0) return { text: "not trusted by browsers", tone: "", detail };
+    if (first.missing_certificate) return { text: "missing", tone: "warn", detail };
+    if (first.expires_ms === 0) {
+        const text = first.settings.http === "serve" ? "not needed" : "not trusted by browsers";
+        return { text, tone: "", detail };
+    }
     if (first.expires_ms < now) return { text: "expired", tone: "bad", detail };
     const days = Math.floor((first.expires_ms - now) / DAY_MS);
     const text = days === 0 ? "expires within a day" : `expires in ${counted(days, "day")}`;
     return { text, tone: days < SOON_DAYS ? "warn" : "", detail };
+}
+
+/** Returns the first of a site's hosts that needs a trusted certificate and has none. */
+export function withoutCertificate(hosts: readonly Host[]): Host | undefined {
+    return hosts.find((host) => host.missing_certificate);
 }

@@ -1,55 +1,100 @@
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
+import type { Change } from "../api/config";
+import { ChangeDialog } from "../components/ChangeDialog";
 import { Command } from "../components/CopyButton";
-import { Link } from "../components/Link";
-import { firstSteps } from "../domain/firstRun";
+import { FindingActions } from "../components/Findings";
+import { CurrentProblems } from "../components/Problems";
+import { MissingCertificate } from "../components/SiteCard";
+import { SiteDialog } from "../components/SiteDialog";
+import { firstObstacle, firstSteps } from "../domain/firstRun";
 import { nodeName } from "../domain/format";
-import { readFirstSite } from "../domain/objects";
 import { shortOrigin } from "../domain/routes";
 import { shellQuote } from "../domain/shellQuote";
-import { useResource, useView } from "../store/hooks";
-import { linkTo } from "../store/location";
+import type { Finding } from "../domain/siteTraffic";
+import { useFindings } from "../store/findings";
+import { useCanModify, useView } from "../store/hooks";
+import { useSiteTraffic } from "../store/siteTraffic";
 import "../styles/first-run.css";
-
-const REFRESH_MS = 2_000;
 
 /**
  * Guides a new user through the three steps to the first cache hit. Each step is checked off
- * automatically when the node reports that it is complete.
+ * automatically when the node reports that it is complete, and an obstacle is shown as soon as the node knows it.
  */
 export function FirstRun({ onEnd }: { onEnd: () => void }) {
     const { state } = useView();
-    const site = readFirstSite(useResource("/admin/sites", REFRESH_MS).data);
-    const origin = site?.origin ?? state.origins[0]?.origins[0] ?? null;
-    const { hasRequest, hasHit } = firstSteps(state);
+    const canModify = useCanModify();
+    const found = useFindings("");
+    const { traffic, refresh } = useSiteTraffic({ window: "24h", limit: "1" });
+    const [edited, setEdited] = useState<string | null>(null);
+    const [change, setChange] = useState<Change | null>(null);
+    const close = () => {
+        setEdited(null);
+        setChange(null);
+        refresh();
+    };
 
-    const done = hasHit ? 3 : hasRequest ? 2 : origin === null ? 0 : 1;
+    // The busiest site comes first, and is the one that the operator is trying.
+    const sites = traffic?.sites ?? [];
+    const tried = sites.find(({ hosts }) => hosts.some(({ origins }) => origins.length > 0));
+    const site = tried?.hosts[0];
+    const origin = site?.origins[0] ?? state.origins[0]?.origins[0] ?? null;
+    const obstacle = tried === undefined ? null : firstObstacle(tried);
+    const steps = firstSteps(state);
+    // A hit for a style or an image does not mean that the site's pages are cached.
+    const hasHit = steps.hasHit && obstacle === null;
+    const hasRequest = steps.hasRequest || obstacle !== null;
+
+    const done = hasHit ? 3 : origin === null ? 0 : hasRequest ? 2 : 1;
     // If no site is configured, routes are served on the same port as the dashboard.
     const url = site?.url ?? `${window.location.origin.replace("//neurocache-ui.", "//")}/`;
+    const outlook =
+        obstacle === null ? "Get your first hit in three steps." : "Your pages are not cached yet.";
     return (
         <div className="first-run">
             <h1 className="headline">
                 <span>
                     {hasHit ? "That was a hit." : "Your cache is running."}{" "}
-                    <em>
-                        {hasHit ? "Your site is cached." : "Get your first hit in three steps."}
-                    </em>
+                    <em>{hasHit ? "Your site is cached." : outlook}</em>
                 </span>
             </h1>
+            <CurrentProblems found={found} sites={sites} />
             <ol>
                 <Step
                     number={1}
                     done={done}
-                    title="Add your origin"
-                    text="The origin is the server that hosts your site."
+                    title="Add your site"
+                    text="You need its host name, and the server or folder that it comes from."
                     result={`${origin ?? "An origin"} is configured`}
+                    afterward={
+                        <>
+                            {sites.map((each) => (
+                                <MissingCertificate key={each.site} hosts={each.hosts} />
+                            ))}
+                            {canModify && site !== undefined ? (
+                                <div className="buttons">
+                                    <button type="button" onClick={() => setEdited(site.host)}>
+                                        Change…
+                                    </button>
+                                    <button type="button" onClick={() => setEdited("")}>
+                                        Add a site
+                                    </button>
+                                </div>
+                            ) : null}
+                        </>
+                    }
                 >
-                    <p>Restart this node with the address of your origin:</p>
+                    <div className="buttons">
+                        <button
+                            type="button"
+                            className="primary"
+                            disabled={!canModify}
+                            onClick={() => setEdited("")}
+                        >
+                            Add a site
+                        </button>
+                    </div>
+                    <p>To try an application on this machine only, restart the node like this:</p>
                     <Command line="neurod localhost:3000" />
-                    <p>Or, without a restart, add a public site on ports 80 and 443:</p>
-                    <Command line="neuroctl site add shop.example localhost:3000" />
-                    <p>
-                        <Link href={linkTo("/sites")}>Add a site without a terminal</Link>
-                    </p>
                 </Step>
                 <Step
                     number={2}
@@ -64,12 +109,25 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                     number={3}
                     done={done}
                     title="See the hit"
-                    text="Send the same request again. This time it should be served from the cache."
+                    text={
+                        obstacle === null
+                            ? "Send the same request again. If something keeps the page from being cached, it appears here."
+                            : "Remove this obstacle, and then send the request again."
+                    }
                     result="Served from the cache"
                 >
+                    {obstacle === null ? null : (
+                        <Obstacle obstacle={obstacle} onChosen={setChange} />
+                    )}
                     <OpenSite url={url} />
-                    <p>Still no hit? Run this command to find out why and what to change:</p>
-                    <Command line={`neuroctl explain ${shellQuote(url)}`} />
+                    {obstacle === null ? (
+                        <>
+                            <p>
+                                Still no hit? Run this command to find out why and what to change:
+                            </p>
+                            <Command line={`neuroctl explain ${shellQuote(url)}`} />
+                        </>
+                    ) : null}
                 </Step>
                 <li className="last">
                     <button type="button" className={hasHit ? "primary" : "quiet"} onClick={onEnd}>
@@ -82,6 +140,26 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                 node={nodeName(state.self)}
                 origin={origin === null ? "none yet" : shortOrigin(origin)}
             />
+            <SiteDialog site={edited} onClose={close} />
+            <ChangeDialog change={change} onClose={close} />
+        </div>
+    );
+}
+
+function Obstacle({
+    obstacle,
+    onChosen,
+}: {
+    obstacle: Finding;
+    onChosen: (change: Change) => void;
+}) {
+    return (
+        <div className="notice" data-testid="obstacle">
+            <strong>{obstacle.title}</strong>
+            <p className="soft">{obstacle.text}</p>
+            <div className="buttons">
+                <FindingActions finding={obstacle} onChosen={onChosen} />
+            </div>
         </div>
     );
 }
@@ -93,10 +171,12 @@ interface StepProps {
     title: string;
     text: string;
     result: string;
+    /** What the step shows once it is complete. */
+    afterward?: ReactNode;
     children: ReactNode;
 }
 
-function Step({ number, done, title, text, result, children }: StepProps) {
+function Step({ number, done, title, text, result, afterward, children }: StepProps) {
     const isDone = number <= done;
     const isNow = number === done + 1;
     return (
@@ -109,6 +189,7 @@ function Step({ number, done, title, text, result, children }: StepProps) {
                 <h2>{title}</h2>
                 <p className={isDone ? "good" : ""}>{isDone ? result : text}</p>
                 {isNow ? children : null}
+                {isDone ? afterward : null}
             </div>
         </li>
     );
@@ -132,7 +213,7 @@ function OpenSite({ url }: { url: string }) {
 function Way({ done, node, origin }: { done: number; node: string; origin: string }) {
     const places = [
         { x: 5, name: "You", text: done < 2 ? "no request yet" : "served", isOn: done >= 2 },
-        { x: 255, name: node, text: done < 2 ? "empty" : "1 object", isOn: true },
+        { x: 255, name: node, text: done < 3 ? "no hit yet" : "hit", isOn: true },
         { x: 505, name: "Origin", text: origin, isOn: done >= 1 },
     ];
     return (

@@ -7,12 +7,14 @@ import { ChangeDialog } from "../components/ChangeDialog";
 import { Findings } from "../components/Findings";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading } from "../components/PanelState";
-import { Problems } from "../components/Problems";
+import { CurrentProblems } from "../components/Problems";
 import { PurgeDialog } from "../components/PurgeDialog";
 import { Certificate, SiteCard } from "../components/SiteCard";
 import { SiteChanges } from "../components/SiteChanges";
+import { SiteDialog } from "../components/SiteDialog";
 import { TableScroll } from "../components/TableScroll";
 import { TopList } from "../components/TopList";
+import { removeSite } from "../domain/changes";
 import { count, duration, nodeName } from "../domain/format";
 import {
     describeSavings,
@@ -27,11 +29,10 @@ import {
     siteName,
     totalOf,
 } from "../domain/siteTraffic";
-import { type FoundFindings, useFindings } from "../store/findings";
+import { useFindings } from "../store/findings";
 import { useLocation } from "../store/hooks";
 import { linkTo, pushQuery } from "../store/location";
 import { useSiteTraffic } from "../store/siteTraffic";
-import { useService } from "../store/traffic";
 import { explainQuery } from "./screens";
 import "../styles/site.css";
 
@@ -89,6 +90,15 @@ export function SiteScreen() {
     const found = useFindings(site);
     const { traffic, failure } = polled;
     const only = traffic?.sites.length === 1 ? traffic.sites[0] : undefined;
+    const withCards = traffic?.sites.filter(({ history }) => history.length > 0) ?? [];
+    // The page owns these dialogs, because they must outlast a site's card to offer an undo.
+    const [edited, setEdited] = useState<string | null>(null);
+    const [change, setChange] = useState<Change | null>(null);
+    const close = () => {
+        setEdited(null);
+        setChange(null);
+        polled.refresh();
+    };
     return (
         <>
             <div className="title-row">
@@ -98,7 +108,7 @@ export function SiteScreen() {
                     <Choice label="Period" name="last" value={last} choices={WINDOWS} />
                 </div>
             </div>
-            {polled.isPresent ? <CurrentProblems found={found} /> : null}
+            {polled.isPresent ? <CurrentProblems found={found} sites={withCards} /> : null}
             {!polled.isPresent ? (
                 <p className="calm">
                     <span>
@@ -108,7 +118,10 @@ export function SiteScreen() {
                     </span>
                 </p>
             ) : failure?.status === 404 && site !== "" ? (
-                <Empty>No site is configured for the host {site}.</Empty>
+                <div className="site">
+                    <Empty>No site is configured for the host {site}.</Empty>
+                    <SiteChanges site="" onAdd={() => setEdited("")} onChosen={setChange} />
+                </div>
             ) : failure !== null ? (
                 <Failed what="the traffic" failure={failure} />
             ) : traffic === null ? (
@@ -121,9 +134,18 @@ export function SiteScreen() {
                         audits={audits.filter((each) => each.observing)}
                         showsNames={traffic.sites.length > 1}
                     />
-                    <Sites traffic={traffic} last={last} />
+                    <Sites
+                        traffic={traffic}
+                        last={last}
+                        onChange={setEdited}
+                        onRemove={setChange}
+                    />
                     <Saved traffic={traffic} period={PERIODS[last]} />
-                    <SiteChanges site={only?.site ?? ""} />
+                    <SiteChanges
+                        site={only?.site ?? ""}
+                        onAdd={() => setEdited("")}
+                        onChosen={setChange}
+                    />
                     <Audits
                         audits={audits.filter((each) => !each.observing)}
                         showsNames={traffic.sites.length > 1}
@@ -145,6 +167,8 @@ export function SiteScreen() {
                     <Lists traffic={traffic} by={by} />
                 </div>
             )}
+            <SiteDialog site={edited} onClose={close} />
+            <ChangeDialog change={change} onClose={close} />
         </>
     );
 }
@@ -176,28 +200,6 @@ function Choice({ label, name, value, choices }: ChoiceProps) {
     );
 }
 
-function CurrentProblems({ found }: { found: FoundFindings }) {
-    const { problems } = useService();
-    const [change, setChange] = useState<Change | null>(null);
-    return (
-        <>
-            {problems.length === 0 ? null : (
-                <section aria-label="Problems">
-                    <h2 className="visually-hidden">Problems</h2>
-                    <Problems
-                        problems={problems}
-                        failing={null}
-                        found={found}
-                        lastEndedAt={null}
-                        onChosen={setChange}
-                    />
-                </section>
-            )}
-            <ChangeDialog change={change} onClose={() => setChange(null)} />
-        </>
-    );
-}
-
 function Saved({ traffic, period }: { traffic: SiteTraffic; period: string }) {
     const missing = traffic.missing_nodes.map(nodeName).join(", ");
     return (
@@ -215,8 +217,15 @@ function Saved({ traffic, period }: { traffic: SiteTraffic; period: string }) {
     );
 }
 
+interface SitesProps {
+    traffic: SiteTraffic;
+    last: keyof typeof PERIODS;
+    onChange: (site: string) => void;
+    onRemove: (removal: Change) => void;
+}
+
 /** Shows a card for each of the busiest sites, and a table of any remaining sites. */
-function Sites({ traffic, last }: { traffic: SiteTraffic; last: keyof typeof PERIODS }) {
+function Sites({ traffic, last, onChange, onRemove }: SitesProps) {
     const { sites } = traffic;
     const [purging, setPurging] = useState<Site>();
     const [action, setAction] = useState<Action | null>(null);
@@ -233,6 +242,8 @@ function Sites({ traffic, last }: { traffic: SiteTraffic; last: keyof typeof PER
                     href={sites.length === 1 ? null : linkTo("/sites", { site: each.site, last })}
                     period={PERIODS[last]}
                     onPurge={() => setPurging(each)}
+                    onChange={() => onChange(each.site)}
+                    onRemove={() => onRemove(removeSite(each.hosts))}
                 />
             ))}
             {others.length === 0 ? null : <SiteTable sites={others} last={last} />}

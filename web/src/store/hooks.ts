@@ -132,9 +132,13 @@ export interface Resource {
 
 const NOTHING: Resource = { data: null, failure: null, isLoading: true };
 
-/** Polls an API path every `everyMs` milliseconds. Passing a null path stops the polling. */
-export function useResource(path: string | null, everyMs: number): Resource {
+/**
+ * Polls an API path every `everyMs` milliseconds. Passing a null path stops the polling, and
+ * passing another `round` polls at once.
+ */
+export function useResource(path: string | null, everyMs: number, round = 0): Resource {
     const [resource, setResource] = useState<Resource>(NOTHING);
+    // biome-ignore lint/correctness/useExhaustiveDependencies: a new round restarts the polling.
     useEffect(() => {
         if (path === null) return;
         let isMounted = true;
@@ -156,6 +160,6 @@ export function useResource(path: string | null, everyMs: number): Resource {
             isMounted = false;
             clearTimeout(timer);
         };
-    }, [path, everyMs]);
+    }, [path, everyMs, round]);
     return resource;
 }

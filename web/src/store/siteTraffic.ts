@@ -10,6 +10,8 @@ export interface PolledTraffic extends Pick<Resource, "failure" | "isLoading"> {
      * The latest result. It is kept while a new query is loading, so that the layout does not jump.
      */
     traffic: SiteTraffic | null;
+    /** Polls at once, for example because a site has just been changed. */
+    refresh: () => void;
 }
 
 /** Polls /admin/traffic while the dashboard is showing live data. */
@@ -17,9 +19,12 @@ export function useSiteTraffic(query: Readonly<Record<string, string>>): PolledT
     const isPresent = useIsPresent();
     const { isLoaded } = useView();
     const path = isPresent && isLoaded ? `/admin/traffic?${new URLSearchParams(query)}` : null;
-    const { data, failure, isLoading } = useResource(path, REFRESH_MS);
+    const [round, setRound] = useState(0);
+    const { data, failure, isLoading } = useResource(path, REFRESH_MS, round);
     const [last, setLast] = useState<SiteTraffic | null>(null);
-    const known = isSiteTraffic(data) ? data : null;
+    // A site that has been removed must not keep showing its last figures.
+    const known = isSiteTraffic(data) && failure?.status !== 404 ? data : null;
     if (!isLoading && known !== last) setLast(known);
-    return { isPresent, traffic: isPresent ? last : null, failure, isLoading };
+    const refresh = () => setRound((before) => before + 1);
+    return { isPresent, traffic: isPresent ? last : null, failure, isLoading, refresh };
 }

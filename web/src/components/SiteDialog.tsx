@@ -1,0 +1,207 @@
+import { type FormEvent, useEffect, useId, useState } from "react";
+import type { Change } from "../api/config";
+import { call, type Outcome } from "../api/http";
+import { addSite, changeSite, choicesOf, NEW_SITE, type SiteChoices } from "../domain/changes";
+import type { Host, SiteList } from "../domain/siteTraffic";
+import { Review } from "./ChangeDialog";
+import { Modal } from "./Modal";
+import { Failed, Loading } from "./PanelState";
+
+interface SiteDialogProps {
+    /** The host of the site to change, an empty string to add a site, or null to stay closed. */
+    site: string | null;
+    onClose: () => void;
+}
+
+/** Shows the form that adds or changes a site, and then the change that results from it. */
+export function SiteDialog({ site, onClose }: SiteDialogProps) {
+    const name = site === "*" ? "the default site" : site;
+    return (
+        <Modal
+            isOpen={site !== null}
+            title={site === "" ? "Add a site" : `Change ${name}`}
+            onClose={onClose}
+        >
+            {site === null ? null : <Loader site={site} onClose={onClose} />}
+        </Modal>
+    );
+}
+
+/** Reads the sites only once, so that the form can tell which values the operator has changed. */
+function Loader({ site, onClose }: { site: string; onClose: () => void }) {
+    const [outcome, setOutcome] = useState<Outcome<unknown> | null>(null);
+    useEffect(() => void call("/admin/sites").then(setOutcome), []);
+    if (outcome === null) return <Loading what="Loading the sites" />;
+    if (!outcome.ok) return <Failed what="the sites" failure={outcome} />;
+    const list = outcome.value as SiteList;
+    const current = list.sites.find(({ host }) => host === site);
+    if (site !== "" && current === undefined) return <p>This site has been removed.</p>;
+    return <SiteForm list={list} current={current} onClose={onClose} />;
+}
+
+interface SiteFormProps {
+    list: SiteList;
+    /** The site to change, or undefined for a new site. */
+    current: Host | undefined;
+    onClose: () => void;
+}
+
+function SiteForm({ list, current, onClose }: SiteFormProps) {
+    const before = current === undefined ? NEW_SITE : choicesOf(current, list.acme);
+    const [choices, setChoices] = useState(before);
+    const [change, setChange] = useState<Change | null>(null);
+    if (change !== null) {
+        return <Review change={change} onClose={onClose} onBack={() => setChange(null)} />;
+    }
+    const submit = (event: FormEvent) => {
+        event.preventDefault();
+        setChange(current === undefined ? addSite(choices) : changeSite(before, choices));
+    };
+    const bind = (name: keyof SiteChoices) => ({
+        value: choices[name],
+        onChange: (value: string) => setChoices({ ...choices, [name]: value }),
+    });
+    const keepsPreset =
+        current !== undefined &&
+        choices.origin !== before.origin &&
+        choices.preset === before.preset &&
+        !["auto", "none"].includes(before.preset);
+    return (
+        <form className="stack" onSubmit={submit}>
+            {current === undefined ? (
+                <Field label="Host name" example="example.com" isFirst {...bind("host")} />
+            ) : null}
+            <Field
+                label="Origin server or folder"
+                example="localhost:3000"
+                hint="The address of your application, or the full path of a folder on the node."
+                isFirst={current !== undefined}
+                isOptional={current?.settings.origins.length === 0}
+                {...bind("origin")}
+            />
+            <Field
+                label="Preset"
+                options={presetOptions(list)}
+                hint={keepsPreset ? KEPT_PRESET : presetHint(choices.preset, current)}
+                isWarning={keepsPreset}
+                {...bind("preset")}
+            />
+            {current?.host === "*" ? (
+                <p className="soft">HTTPS needs a host name, so add a site with yours.</p>
+            ) : (
+                <Field
+                    label="HTTPS"
+                    options={httpsOptions(list)}
+                    hint={HTTPS_HINTS[choices.https]}
+                    {...bind("https")}
+                />
+            )}
+            {choices.https === "acme" && !list.acme ? (
+                <Field
+                    label="Your email address"
+                    type="email"
+                    example="you@example.com"
+                    hint="By entering it, you accept the terms of Let's Encrypt, which then issues certificates for all sites."
+                    {...bind("email")}
+                />
+            ) : null}
+            <div className="dialog-end">
+                <button type="button" onClick={onClose}>
+                    Cancel
+                </button>
+                <button type="submit" className="primary">
+                    Show the change
+                </button>
+            </div>
+        </form>
+    );
+}
+
+const KEPT_PRESET =
+    "This preset was chosen for the old origin. Keep it only if it also fits the new one, because the wrong preset can share personal pages.";
+
+function presetOptions({ presets }: SiteList): Record<string, string> {
+    const names = presets.map(({ preset, application }) => [preset, `${application} (${preset})`]);
+    return { auto: "Recognize the application", ...Object.fromEntries(names), none: "None" };
+}
+
+function presetHint(preset: string, current: Host | undefined): string {
+    if (preset === "generic") {
+        return "Use it only if all visitors without a session may see the same pages.";
+    }
+    const known = preset === "auto" && current?.settings.preset === "auto" && current.application;
+    const recognized = known ? ` The node has recognized ${known.name}.` : "";
+    return `A preset knows which pages of an application can be cached.${recognized}`;
+}
+
+/** Once ACME is on, it covers every site, so a site cannot opt out of it. */
+function httpsOptions({ acme }: SiteList): Record<string, string> {
+    return {
+        acme: "On, with an automatic certificate",
+        ...(acme ? {} : { own: "On, with a certificate from elsewhere" }),
+        off: "Off, serve plain HTTP",
+    };
+}
+
+const HTTPS_HINTS = {
+    acme: "The host's DNS records must point to the nodes, and ports 80 and 443 must be open.",
+    own: "For a proxy that provides HTTPS, or a cert file in origins.yaml.",
+    off: "Visitors are not redirected to HTTPS.",
+};
+
+interface FieldProps {
+    label: string;
+    value: string;
+    onChange: (value: string) => void;
+    hint?: string;
+    isWarning?: boolean;
+    /** The labels of the values to choose from. Without them, the field takes text. */
+    options?: Record<string, string>;
+    type?: "text" | "email";
+    example?: string;
+    isFirst?: boolean;
+    isOptional?: boolean;
+}
+
+function Field({ label, value, onChange, hint, options, ...field }: FieldProps) {
+    const hintId = useId();
+    const common = {
+        value,
+        onChange: (event: { target: { value: string } }) => onChange(event.target.value),
+        "aria-describedby": hint === undefined ? undefined : hintId,
+    };
+    return (
+        <div className="field">
+            {/* biome-ignore lint/a11y/noLabelWithoutControl: both branches are controls. */}
+            <label>
+                {label}
+                {options === undefined ? (
+                    <input
+                        {...common}
+                        type={field.type ?? "text"}
+                        placeholder={field.example}
+                        required={!field.isOptional}
+                        // biome-ignore lint/a11y/noAutofocus: the form appears after its dialog has opened.
+                        autoFocus={field.isFirst}
+                        autoComplete="off"
+                        autoCapitalize="off"
+                        spellCheck={false}
+                    />
+                ) : (
+                    <select {...common}>
+                        {Object.entries(options).map(([each, text]) => (
+                            <option key={each} value={each}>
+                                {text}
+                            </option>
+                        ))}
+                    </select>
+                )}
+            </label>
+            {hint === undefined ? null : (
+                <small id={hintId} className={field.isWarning ? "warn" : "soft"}>
+                    {hint}
+                </small>
+            )}
+        </div>
+    );
+}
