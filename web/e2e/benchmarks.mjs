@@ -55,7 +55,7 @@ relayedTest("the page draws at least 50 frames/s at 40 events/s", async ({ page,
 test("the first meaningful paint comes within 1.5 s", async ({ page }) => {
     await page.addInitScript(() => {
         new MutationObserver((_, observer) => {
-            if (!document.body?.textContent.includes("did not wait")) return;
+            if (!document.body?.textContent.includes("came from the cache")) return;
             requestAnimationFrame(() => {
                 globalThis.paintedAt ??= performance.now();
             });

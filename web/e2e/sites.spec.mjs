@@ -57,8 +57,8 @@ test("the overview shows one percentage, that of people's page views", async ({ 
     await node.visit("/", { times: 30, agent: "PriceBot/2.1" });
 
     await page.goto("/ui/overview");
-    await expect(page.locator("h1")).toContainText("80 % of page views did not wait.");
-    await expect(page.getByLabel("Did not wait for the origin")).toContainText("20 of 25");
+    await expect(page.locator("h1")).toContainText("80 % of page views came from the cache.");
+    await expect(page.getByLabel("Came from the cache")).toContainText("20 of 25");
     await expect(page.getByLabel("Top paths")).toContainText("/cart");
     expect((await page.getByRole("main").textContent()).match(/%/g)).toHaveLength(1);
 });

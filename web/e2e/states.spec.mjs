@@ -17,7 +17,7 @@ relayedTest("loading shows dashes first, then what is awaited", async ({ page, r
     relay.hold();
     await stopClock(page);
     await page.goto("/ui/overview");
-    await expect(page.locator("h1")).toContainText("— % of page views did not wait.");
+    await expect(page.locator("h1")).toContainText("— % of page views came from the cache.");
     await expect(page.getByText("Waiting")).toHaveCount(0);
     await page.clock.runFor(2_000);
     await expect(page.locator("h1")).toContainText("Waiting for the node to respond.");

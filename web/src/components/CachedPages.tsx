@@ -4,7 +4,7 @@ import { type Finding, type Site, shareCounts, shareOf, sharePercent } from "../
 import { ChangeDialog } from "./ChangeDialog";
 import { FindingActions } from "./Findings";
 
-/** Shows how many of a site's page views did not wait, with the largest obstacle and its fix. */
+/** Shows a site's share of page views from the cache, with the largest obstacle and its fix. */
 export function CachedPages({ site, period }: { site: Site; period: string }) {
     const [change, setChange] = useState<Change | null>(null);
     const { obstacle } = site.pages;
@@ -12,7 +12,7 @@ export function CachedPages({ site, period }: { site: Site; period: string }) {
     return (
         <div className="cached-pages" data-testid="pages">
             <p>
-                <small>Did not wait for the origin</small>
+                <small>Came from the cache</small>
                 <b>{sharePercent(share)}</b>
                 <small>
                     {shareCounts(share)} in the last {period}

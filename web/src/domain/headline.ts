@@ -22,8 +22,8 @@ const FEW = 20;
  * Returns the headline of the overview page. `traffic` holds the current rates, and `minute` covers
  * the last minute.
  *
- * `day` is the share that did not wait during the last day, or "loading". It is null for the past
- * and for recordings, which have only the rates, so the headline then describes those.
+ * `day` is the share that came from the cache during the last day, or "loading". It is null for
+ * the past and for recordings, which have only the rates, so the headline then describes those.
  */
 export function headline(
     day: Share | "loading" | null,
@@ -53,10 +53,10 @@ export function headline(
 }
 
 function lead(day: Share | "loading"): string {
-    if (day === "loading") return `${NO_DATA} % of page views did not wait.`;
+    if (day === "loading") return `${NO_DATA} % of page views came from the cache.`;
     if (day.total === 0) return "No page views yet.";
     const part = day.total < FEW ? shareCounts(day) : `${sharePercent(day)} of ${day.noun}s`;
-    return `${part} did not wait.`;
+    return `${part} came from the cache.`;
 }
 
 function volume(traffic: Traffic, minute: Traffic): string {

@@ -77,12 +77,12 @@ export interface Pages {
     requests: number;
     /** The requests for pages that people sent. */
     views: number;
-    /** The page views that did not wait for the application. */
+    /** The page views that came from the cache. */
     cached: number;
     obstacle?: Finding | null;
 }
 
-/** How many page views, or how many requests, did not wait for an origin. */
+/** How many page views, or how many requests, came from the cache. */
 export interface Share {
     cached: number;
     total: number;

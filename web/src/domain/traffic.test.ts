@@ -32,17 +32,23 @@ function headlineOf(
 
 describe("the headline", () => {
     test.each([
-        ["shop", 53, 60, "page view", /^88\s% of page views did not wait\. All origins are up\.$/],
-        ["shop", 9, 12, "page view", /^9 of 12 page views did not wait\./],
-        ["shop", 999, 1000, "request", /^99\s% of requests did not wait\./],
-        ["zero", 53, 60, "page view", /^88\s% of page views did not wait\. (?!Check)/],
+        [
+            "shop",
+            53,
+            60,
+            "page view",
+            /^88\s% of page views came from the cache\. All origins are up\.$/,
+        ],
+        ["shop", 9, 12, "page view", /^9 of 12 page views came from the cache\./],
+        ["shop", 999, 1000, "request", /^99\s% of requests came from the cache\./],
+        ["zero", 53, 60, "page view", /^88\s% of page views came from the cache\. (?!Check)/],
         ["zero", 0, 0, "page view", /^No page views yet\. Check that/],
     ] as const)("of %s leads with %i of %i for the day", (name, cached, total, noun, text) => {
         expect(headlineOf(name, { cached, total, noun })).toMatch(text);
     });
 
     test("shows no other figure while that of the day is loading", () => {
-        expect(headlineOf("shop", "loading")).toMatch(/^— % of page views did not wait\./);
+        expect(headlineOf("shop", "loading")).toMatch(/^— % of page views came from the cache\./);
     });
 
     test("describes the rates of a recording", () => {

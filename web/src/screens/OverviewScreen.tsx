@@ -126,9 +126,9 @@ function BusiestSites({ day }: { day: SiteTraffic }) {
     if (sites.length === 0) return null;
     const missing = day.missing_nodes.map(nodeName).join(", ");
     return (
-        <section aria-label="Did not wait for the origin" className="busiest-sites">
+        <section aria-label="Came from the cache" className="busiest-sites">
             <h2>
-                Did not wait for the origin<span>last 24 h</span>
+                Came from the cache<span>last 24 h</span>
             </h2>
             {sites.map((each) => (
                 <article key={each.site} className="problem">

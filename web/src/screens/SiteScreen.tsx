@@ -266,7 +266,7 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                     <tr>
                         <th scope="col">Site</th>
                         <th scope="col" className="number">
-                            Did not wait
+                            From the cache
                         </th>
                         <th scope="col" className="wide-only">
                             Largest obstacle

@@ -334,7 +334,7 @@ class NodeCommandsIT {
                 targets);
         assertEquals(
                 """
-                SITE            DID NOT WAIT              CACHED BYTES  TIME SAVED  REQUESTS  CACHED  TO ORIGIN  ERRORS  CERTIFICATE
+                SITE            CACHED VIEWS              CACHED BYTES  TIME SAVED  REQUESTS  CACHED  TO ORIGIN  ERRORS  CERTIFICATE
                 a.example       66 % (2 of 3 page views)  1.2 GiB       41 min      1000      999     4          1       until April
                 b.example       no page views             0 B           -           0         0       0          0       -
                 bucket.example  90 % (9 of 10 requests)   0 B           -           12        9       0          0       -
@@ -708,7 +708,7 @@ class NodeCommandsIT {
         assertThat(out.toString(UTF_8))
                 .startsWith(
                         """
-                        60 % of page views did not wait for the origin (6 of 10 in the last 24 hours). This excludes n2.
+                        60 % of page views came from the cache (6 of 10 in the last 24 hours). This excludes n2.
                         Site a.example: 0 % (0 of 3 page views)
                           Largest obstacle: Cookie \\u001b. Run neuroctl site list for the fix.
                         Site b.example: 85 % (6 of 7 page views)

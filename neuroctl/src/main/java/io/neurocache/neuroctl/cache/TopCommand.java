@@ -109,7 +109,7 @@ public final class TopCommand implements Action.OnEdge {
             io.object(new Report(traffic, findings));
         } else {
             String header =
-                    "SITE,DID NOT WAIT,CACHED BYTES,TIME SAVED,REQUESTS,CACHED,TO"
+                    "SITE,CACHED VIEWS,CACHED BYTES,TIME SAVED,REQUESTS,CACHED,TO"
                             + " ORIGIN,ERRORS,CERTIFICATE";
             io.out().table(header, traffic.sites(), TopCommand::row);
             io.out().lines(FindingText.obstacles(traffic.sites(), count));

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The figure that commands lead with, which is the share of page views that did not wait for the
- * application. Sites without any pages, such as a bucket or an API, get the share of their requests
- * instead.
+ * The figure that commands lead with, which is the share of page views that came from the cache.
+ * Sites without any pages, such as a bucket or an API, get the share of their requests instead.
  *
  * @param noun what {@code cached} and {@code total} count
  */
@@ -40,7 +39,7 @@ public record CachedShare(long cached, long total, String noun) {
     public String sentence() {
         return total == 0
                 ? "No page views yet."
-                : "%d %% of %s did not wait for the origin (%d of %d in the last 24 hours)."
+                : "%d %% of %s came from the cache (%d of %d in the last 24 hours)."
                         .formatted(percent(), noun, cached, total);
     }
 

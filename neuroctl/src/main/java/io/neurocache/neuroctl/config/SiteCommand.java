@@ -100,7 +100,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
             io.list(
                     "sites",
                     rows,
-                    "HOST,DID NOT WAIT,ORIGINS,APPLICATION,CERTIFICATE",
+                    "HOST,CACHED VIEWS,ORIGINS,APPLICATION,CERTIFICATE",
                     row ->
                             List.of(
                                     row.site.host(),

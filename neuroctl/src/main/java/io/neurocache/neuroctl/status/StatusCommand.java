@@ -18,8 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code status} command, which prints how many page views did not wait, a table of the nodes,
- * and a summary of the cluster's health.
+ * The {@code status} command, which prints how many page views came from the cache, a table of the
+ * nodes, and a summary of the cluster's health.
  */
 @Command(
         name = "status",

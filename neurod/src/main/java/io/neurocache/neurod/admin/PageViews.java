@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reports how many of a site's page views did not wait for the application, and why most of the
- * others did. There is no threshold, so a single visit is enough for a report.
+ * Reports how many of a site's page views came from the cache, and why most of the others did not.
+ * There is no threshold, so a single visit is enough for a report.
  */
 final class PageViews {
     private static final int MAX_OBSTACLES = 3;

@@ -5,7 +5,7 @@ package io.neurocache.neurod.monitoring.traffic;
  *
  * @param requests the number of requests for pages, including those of crawlers and other programs
  * @param views the part of {@code requests} that people sent
- * @param cached the part of {@code views} that did not wait for the application
+ * @param cached the part of {@code views} that came from the cache
  */
 public record PageCounts(long requests, long views, long cached) {
     /** The counts for an interval without any requests for pages. */

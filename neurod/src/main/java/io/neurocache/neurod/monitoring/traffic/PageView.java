@@ -13,7 +13,7 @@ import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
  * docs/reference/monitoring.md explains.
  *
  * <p>Signed-in visitors count like everyone else. Otherwise a cookie that makes every visitor look
- * signed in would defeat the cache without lowering the share of views that did not wait.
+ * signed in would defeat the cache without lowering the share of views that came from the cache.
  */
 public enum PageView {
     /** The request was not for a page, or it was redirected or rejected. */

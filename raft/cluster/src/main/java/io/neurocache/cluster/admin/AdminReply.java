@@ -198,12 +198,12 @@ public interface AdminReply {
             List<SitePoint> history) {}
 
     /**
-     * How many of a site's page views did not wait for the application.
+     * How many of a site's page views came from the cache.
      *
      * @param requests the number of requests for pages, including those of crawlers and other
      *     programs
      * @param views the part of {@code requests} that people sent
-     * @param cached the part of {@code views} that did not wait for the application
+     * @param cached the part of {@code views} that came from the cache
      * @param obstacle the most common reason why a page was not served from the cache, or null if
      *     none is known. It comes from the same sample as the top lists.
      */
