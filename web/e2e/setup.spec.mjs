@@ -352,7 +352,8 @@ test.describe("on a node that was started with an origin", () => {
         await button(page, "Show the change").click();
         await expect(dialog.locator("ins")).toContainText(["http: 80", "https: 443"]);
         await expect(dialog.locator("ins", { hasText: "serve" })).toHaveCount(0);
-        await expect(dialog).toContainText(/other machines can also reach .*the default site/);
+        await expect(dialog.locator("ins", { hasText: "allow" })).toContainText("127.0.0.0/8");
+        await expect(dialog).not.toContainText("other machines can also reach");
         await button(page, "Apply").click();
         await expect(dialog).toContainText("restart the node to use the new listeners");
         await capture(page, "14-needs-restart");

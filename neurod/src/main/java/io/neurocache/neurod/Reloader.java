@@ -2,6 +2,7 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.function.Predicate;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.model.config.Listener;
@@ -541,7 +542,7 @@ final class Reloader {
         origins = next;
         certificates = nextCertificates;
         nextListenNanos = System.nanoTime();
-        if (isOpen()) {
+        if (isOpen() && !awaitsHttpsListener(next)) {
             node.certificateManager.configure(next.acme(), security.requireSecret());
         }
         node.cluster.setRoutes(routes);
@@ -582,6 +583,17 @@ final class Reloader {
 
     private boolean needsRestart(Origins next) {
         return listeners != null && !listeners.isEmpty() && !listeners.equals(next.listeners());
+    }
+
+    /**
+     * Returns whether the node must be restarted before it can serve HTTPS. An order would fail until
+     * then, and its retry would delay the certificate after the restart.
+     */
+    private boolean awaitsHttpsListener(Origins next) {
+        Predicate<Listener> isHttps = each -> each.scheme() == Listener.Scheme.HTTPS;
+        return listeners != null
+                && listeners.stream().noneMatch(isHttps)
+                && next.listeners().stream().anyMatch(isHttps);
     }
 
     boolean isOpen() {

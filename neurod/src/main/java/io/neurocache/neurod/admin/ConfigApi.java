@@ -2,6 +2,10 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.jspecify.annotations.Nullable;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
@@ -323,18 +327,26 @@ record ConfigApi(
                     "this file serves none of the current sites; neuroctl config rollback restores"
                             + " them, and neuroctl site set changes a site without replacing it");
         }
-        List<String> kept =
-                hosts.stream().filter(after.sites().hosts()::contains).sorted().toList();
-        if (!kept.isEmpty() && !old.listeners().isEmpty() && !isPublic(old) && isPublic(next)) {
+        List<String> exposed =
+                hosts.stream()
+                        .filter(after.sites().hosts()::contains)
+                        .filter(host -> !hasAllowList(after.sites().find(host)))
+                        .map(host -> host.equals(HostMap.ANY) ? "the default site" : host)
+                        .sorted()
+                        .toList();
+        if (!exposed.isEmpty() && !old.listeners().isEmpty() && !isPublic(old) && isPublic(next)) {
             warnings.add(
                     "after a restart, other machines can also reach the sites that are only local"
                             + " now (%s); remove those that must stay private"
-                                    .formatted(
-                                            String.join(", ", kept)
-                                                    .replaceFirst(
-                                                            "^\\*(?=,|$)", "the default site")));
+                                    .formatted(String.join(", ", exposed)));
         }
         return warnings;
+    }
+
+    private static boolean hasAllowList(@Nullable Site site) {
+        return site != null
+                && site.rules().stream()
+                        .anyMatch(rule -> rule.source().isSite() && rule.has(RouteKey.ALLOW));
     }
 
     private static boolean isPublic(Origins origins) {

@@ -140,7 +140,7 @@ final class ArgumentMerger {
         boolean hasOtherSites = !arguments.hosts().containsAll(file.hosts());
         file = hasOtherSites ? listeners.besideOtherSites(file) : listeners.alone(file);
         if (!hostsBefore.contains(HostMap.ANY) && listeners.exposesLocalSite(file)) {
-            keepDefaultSiteLocal();
+            file = file.withLocalDefaultSite();
         }
         mergeAcme(hasOtherSites);
         return new Merged(file.text(), List.copyOf(dropped));
@@ -284,17 +284,6 @@ final class ArgumentMerger {
         }
     }
 
-    /**
-     * All sites share the listeners, so a site that was started for this machine alone would become
-     * public through those of other sites.
-     */
-    private void keepDefaultSiteLocal() {
-        Node site = file.settings(HostMap.ANY);
-        if (value(site, RouteKey.ALLOW.name()).isEmpty()) {
-            file = file.withValue(site, RouteKey.ALLOW.name(), "[127.0.0.0/8, \"::1\"]");
-        }
-    }
-
     private void mergeAcme(boolean hasOtherSites) {
         Node named = value(arguments.root(), ACME).orElse(null);
         Node root = file.root();
@@ -303,7 +292,7 @@ final class ArgumentMerger {
                     value(root, ACME).filter(acme -> !settingsOf(acme).isEmpty()).orElse(root);
             file =
                     file.withValue(
-                            details, details == root ? ACME : "email", arguments.source(named));
+                            details, details.equals(root) ? ACME : "email", arguments.source(named));
         } else if (!hasOtherSites
                 && !previous.hosts().isEmpty()
                 && value(root, ACME).isPresent()

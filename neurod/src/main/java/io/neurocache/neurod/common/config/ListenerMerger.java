@@ -139,6 +139,11 @@ final class ListenerMerger {
     boolean exposesLocalSite(SiteEditor file) {
         return namesDefaultSite
                 && named.stream().allMatch(each -> each.address.isLoopback())
-                && !listeners(file).stream().allMatch(each -> each.address.isLoopback());
+                && !areLocal(file);
+    }
+
+    /** Returns whether all of a file's listeners are on loopback. */
+    static boolean areLocal(SiteEditor file) {
+        return listeners(file).stream().allMatch(each -> each.address.isLoopback());
     }
 }

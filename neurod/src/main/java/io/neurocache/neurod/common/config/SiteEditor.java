@@ -52,7 +52,7 @@ public record SiteEditor(String text) {
 
     /** Returns the listeners, if neither one of them nor a trusted proxy provides HTTPS. */
     private Optional<SequenceNode> plainListeners() {
-        Node root = new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
+        Node root = parse();
         return root != null
                         && value(root, "trusted-proxies").isEmpty()
                         && value(root, "listen").orElse(root) instanceof SequenceNode all
@@ -64,9 +64,25 @@ public record SiteEditor(String text) {
 
     /**
      * Adds listeners on ports 80 and 443 if the sites could otherwise only be reached over plain
-     * HTTP. The existing listeners stay.
+     * HTTP. The existing listeners stay, and a default site that was local stays local.
      */
     public SiteEditor withHttps() {
+        boolean isLocal = plainListeners().isPresent() && ListenerMerger.areLocal(this);
+        return (isLocal ? withLocalDefaultSite() : this).withPublicPorts();
+    }
+
+    /**
+     * Allows only this machine on the default site, unless it has an {@code allow} list already. All
+     * sites share the listeners, so it would otherwise become public through those of other sites.
+     */
+    SiteEditor withLocalDefaultSite() {
+        if (!hasOwnSite(HostMap.ANY) || has(settings(HostMap.ANY), "allow")) {
+            return this;
+        }
+        return setAll(HostMap.ANY, List.of(), List.of("allow=127.0.0.0/8", "allow+=::1"));
+    }
+
+    private SiteEditor withPublicPorts() {
         SequenceNode all = plainListeners().orElse(null);
         if (all == null) {
             return this;
@@ -77,7 +93,7 @@ public record SiteEditor(String text) {
                         .flatMap(address -> scalars(address).stream())
                         .anyMatch(address -> address.matches("(.*:)?80"));
         String listener = hasPort80 ? "{ https: 443 }" : "{ http: 80 }";
-        return insert(all, isFlow(all) ? listener : "- " + listener).withHttps();
+        return insert(all, isFlow(all) ? listener : "- " + listener).withPublicPorts();
     }
 
     SiteEditor withSite(String host, String origin) {
@@ -243,7 +259,7 @@ public record SiteEditor(String text) {
 
     /** Removes a key from {@code owner}, which is the site itself or one of its routes. */
     SiteEditor without(Node site, Node owner, String key) {
-        return owner != site && settingsOf(owner).equals(List.of(key))
+        return !owner.equals(site) && settingsOf(owner).equals(List.of(key))
                 ? withoutItem(site, ROUTES, owner)
                 : withoutKey(owner, key);
     }
@@ -257,7 +273,7 @@ public record SiteEditor(String text) {
     SiteEditor withoutKey(Node mapping, String key) {
         NodeTuple entry = entry(mapping, key).orElseThrow();
         List<NodeTuple> entries = ((MappingNode) mapping).getValue();
-        if (entry == entries.getFirst() && entries.size() > 1) {
+        if (entry.equals(entries.getFirst()) && entries.size() > 1) {
             // The first key may share its line with the dash of a list item, which has to stay.
             Node next = entries.get(1).getKeyNode();
             return replace(
@@ -501,7 +517,7 @@ public record SiteEditor(String text) {
         if (isFlow(from)) {
             String rest = text.substring(end(last)).replaceFirst("^\\s*,? *", "");
             String before = text.substring(0, start);
-            boolean isLast = last == last(from) && before.stripTrailing().endsWith(",");
+            boolean isLast = last.equals(last(from)) && before.stripTrailing().endsWith(",");
             return new SiteEditor(
                     isLast
                             ? before.replaceFirst(",\\s*$", "") + text.substring(end(last))

@@ -291,6 +291,16 @@ class SiteEditorTest {
                 .hasMessageContaining("--unset deny");
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1:8088, true", "0.0.0.0:8088, false"})
+    void publicPortsLeaveALocalDefaultSiteLocal(String address, boolean isRestricted) {
+        String text = "sites: { '*': b }\nlisten: [{ http: '" + address + "' }]";
+
+        String edited = new SiteEditor(text).withHttps().text();
+
+        assertEquals(isRestricted, edited.contains("allow: [127.0.0.0/8, \"::1\"]"), edited);
+    }
+
     @Test
     void anIpv6AddressIsNotMistakenForAList() {
         assertEquals(
