@@ -12,6 +12,7 @@ import io.neurocache.edge.http.StructuredDictionary.StringItem;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.exchange.Purpose;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,9 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
         }
         List<String> kept = new ArrayList<>(varied);
         kept.addAll(route.selectingHeaders());
-
+        if (route.hasFileOrigin() && route.staticSite().isOn()) {
+            kept.addAll(StaticSite.DESTINATION_HEADERS);
+        }
         kept.forEach(own::remove);
         if (isForCrawler(visitors.fields())) {
             own.add(PeerRequestInfo.NAME, CRAWLER);

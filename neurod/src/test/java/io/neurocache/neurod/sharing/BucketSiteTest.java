@@ -214,6 +214,24 @@ class BucketSiteTest {
         assertThat(get("/v1/docs")).isEqualTo("301 /v1/docs/");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNavigationsPageIsCachedApartFromAMissingScript(boolean isBucket) throws Exception {
+        rig.edge()
+                .activate(
+                        isBucket ? site(APPLICATION) : routes(APPLICATION + ", default-ttl: 10m"));
+        files.put("/vue.js.html", "tag");
+        for (int round = 0; round < 3; round++) {
+            assertThat(get("/vue.js", "Sec-Fetch-Dest", "document")).isEqualTo("200 tag");
+            assertThat(get("/vue.js", "Sec-Fetch-Dest", "script")).startsWith("404");
+            assertThat(get("/a.png", "Accept", "image/*")).startsWith("404");
+            assertThat(get("/a.png", "Accept", "text/html")).isEqualTo("200 home");
+        }
+        int requests = bucket.requests().size();
+        get("/vue.js", "Sec-Fetch-Dest", "document");
+        assertThat(bucket.requests()).hasSize(requests);
+    }
+
     @Test
     void anyOriginCanBeAStaticSite() throws Exception {
         rig.edge().activate(routes("not-found: /404.html"));

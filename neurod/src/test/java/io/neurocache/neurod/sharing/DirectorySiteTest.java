@@ -2,6 +2,7 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Limits;
@@ -31,6 +32,8 @@ class DirectorySiteTest {
             "origin: 'localhost:1', routes: [{ path: '/static/**', origin: ./current, rewrite:"
                     + " '/**' }]";
     private static final String POLICY = "Content-Security-Policy";
+    private static final String APPLICATION = "origin: ./current, not-found: /index.html 200";
+    private static final String[] NAVIGATION = {"Sec-Fetch-Dest", "document"};
     private static final int LARGE_BYTES = (8 << 20) + 1;
 
     @TempDir Path folder;
@@ -100,6 +103,89 @@ class DirectorySiteTest {
         }
         assertThat(rig.send("PUT", "/a.css", "defaced").statusCode()).isEqualTo(405);
         assertThat(rig.send("OPTIONS", "/a.css", "").statusCode()).isEqualTo(204);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    /tags/vue.js      | tag  | Sec-Fetch-Dest | document      | script
+                    /tags/vue.js      | tag  | Accept         | text/html,*/* | */*
+                    /files/report.pdf | home | Sec-Fetch-Dest | iframe        | empty
+                    /theme.css        | home | Accept         | text/html     | text/css,*/*;q=0.1
+                    /users/jane.doe   | home | Sec-Fetch-Dest | document      | style
+                    /users/jane.doe   | home | Accept         | text/html,*/* | image/webp,*/*
+                    /users/           | home | Sec-Fetch-Dest | document      | image
+                    """)
+    void onlyANavigationGetsAPageInPlaceOfAFile(
+            String path, String page, String header, String ofNavigation, String ofFile)
+            throws Exception {
+        write("tags/vue.js.html", "tag");
+        rig.edge().activate(site(APPLICATION));
+        assertThat(get(path + "?file-first", header, ofFile)).isEqualTo("404 Not found.");
+        for (String target : List.of(path, path + "?file-first")) {
+            for (int round = 0; round < 2; round++) {
+                assertThat(get(target, header, ofNavigation)).isEqualTo("200 " + page);
+                assertThat(header("Cache-Status", target, header, ofNavigation)).contains("hit");
+                String tag = header("ETag", target, header, ofNavigation);
+                assertThat(get(target, header, ofFile, "If-None-Match", tag))
+                        .isEqualTo("404 Not found.");
+                assertThat(header("Vary", target, header, ofNavigation)).contains(header);
+                assertThat(header("Vary", target, header, ofFile)).contains(header);
+                expire();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"document, script", "script, document"})
+    void aNavigationAndAScriptDoNotShareAFetch(String first, String second) throws Exception {
+        rig.edge().activate(site(APPLICATION));
+        rig.holdWorkers("edge-files");
+        var destinations = List.of(first, second, first, second);
+        var calls =
+                destinations.stream()
+                        .map(each -> rig.begin("GET", "/app.js", "", "Sec-Fetch-Dest", each))
+                        .toList();
+        rig.settle();
+        rig.releaseWorkers();
+        for (int i = 0; i < calls.size(); i++) {
+            assertThat(calls.get(i).get().statusCode())
+                    .isEqualTo(destinations.get(i).equals("document") ? 200 : 404);
+        }
+    }
+
+    @Test
+    void allClientsShareAFileOrAPageWhoseExtensionFits() throws IOException {
+        write("post.html", "post");
+        for (String target : List.of("/post", "/a.css")) {
+            get(target, "Accept", "text/html,image/avif", "Sec-Fetch-Dest", "document");
+            assertThat(header("Cache-Status", target, "Accept", "*/*")).contains("hit");
+        }
+    }
+
+    @Test
+    void aFileThatAppearsReplacesThePageForNavigations() throws Exception {
+        rig.edge().activate(site(APPLICATION));
+        assertThat(get("/new.txt", NAVIGATION)).isEqualTo("200 home");
+        write("new.txt", "new");
+        expire();
+        assertThat(get("/new.txt", NAVIGATION)).isEqualTo("200 new");
+        assertThat(get("/new.txt")).isEqualTo("200 new");
+        assertThat(header("Cache-Status", "/new.txt", NAVIGATION)).contains("hit");
+    }
+
+    @Test
+    void aRestrictionOnPagesCoversNavigationsButNotFiles() throws Exception {
+        write("vue.js.html", "secret");
+        String restricted = "origin: ./current, routes: [{ path: '/*.html', allow: 10.0.0.1 }]";
+        rig.edge().activate(site(restricted));
+        assertThat(get("/vue.js", NAVIGATION)).startsWith("403");
+        assertThat(get("/a.css")).isEqualTo("200 first");
+
+        rig.edge().activate(site(restricted + ", request-headers: { Accept: text/html }"));
+        assertThat(get("/vue.js")).startsWith("403");
     }
 
     @Test

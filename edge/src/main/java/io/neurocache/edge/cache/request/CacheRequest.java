@@ -32,6 +32,7 @@ import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.config.UrlMap;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Purpose;
@@ -142,6 +143,9 @@ public record CacheRequest(
             return changed;
         }
         Fields kept = withoutUnneeded(route.filterCookies(changed.fields()), route);
+        if (route.readsOnlyDestination()) {
+            kept = withoutUsualDestination(kept, request.target());
+        }
         if (kept.contains(KeyedFields.ORIGIN) && !needsCors(request, scheme, route)) {
             return changed.withFields(KeyedFields.withUnkeyedOrigin(kept));
         }
@@ -161,6 +165,17 @@ public record CacheRequest(
                                         && line.is(FieldKind.KEYED)
                                         && !line.isNamed(KeyedFields.ORIGIN)))
                         && !Tokens.isAmong(line.name(), route.selectingHeaders()));
+    }
+
+    /**
+     * Removes the headers that say what a request is for if the extension says the same. Otherwise,
+     * each kind of browser would need its own copy of a page that stands in for a missing file.
+     */
+    private static Fields withoutUsualDestination(Fields fields, String target) {
+        return StaticSite.wantsPage(fields, target) == StaticSite.mayBePage(target)
+                ? fields.without(
+                        line -> Tokens.isAmong(line.name(), StaticSite.DESTINATION_HEADERS))
+                : fields;
     }
 
     /** Returns whether a request with an Origin header depends on the origin's CORS headers. */

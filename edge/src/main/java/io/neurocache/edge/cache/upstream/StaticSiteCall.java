@@ -13,6 +13,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheGroups;
+import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.StaticSite;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * A request to an origin that only stores files, such as a bucket or a directory. The listener sees
  * the single response that a web server would send, which takes up to one request for each {@link
  * Step}.
+ *
+ * <p>Whether a page stands in for a missing file depends on {@linkplain StaticSite#wantsPage what
+ * the request is for}. Both outcomes say so in {@code Vary}, which keeps them apart in this node's
+ * cache, in its peers and in browsers.
  *
  * <p>Status 403 counts as a missing file, because Amazon S3 sends it instead of 404 to clients that
  * may not list the bucket. A bucket's error documents never reach the listener, because they can
@@ -71,6 +76,7 @@ final class StaticSiteCall extends ForwardingCall {
     private final StaticSite site;
     private final boolean isBucket;
     private final String path;
+    private final boolean wantsPage;
     private boolean isCanceled;
 
     StaticSiteCall(
@@ -89,6 +95,7 @@ final class StaticSiteCall extends ForwardingCall {
         this.site = group.rules().staticSite();
         this.isBucket = group.rules().s3() != null;
         this.path = request.target().split("\\?", 2)[0];
+        this.wantsPage = site.isOn() && StaticSite.wantsPage(request.fields(), path);
     }
 
     OriginCall start() {
@@ -138,7 +145,7 @@ final class StaticSiteCall extends ForwardingCall {
                     Step.FOLDER,
                     unconditional().withMethod("GET").withTarget(path + "/" + StaticSite.INDEX));
         } else if (failed == Step.SUBSTITUTE || !hasSubstitute()) {
-            respond(404, ofError.toBuilder().addAll(GROUP).build());
+            respond(404, inPlaceOfFile(ofError));
         } else {
             RequestHead head = site.notFoundStatus() == 200 ? undated() : unconditional();
             send(Step.SUBSTITUTE, head.withTarget(site.notFoundPath()));
@@ -161,12 +168,23 @@ final class StaticSiteCall extends ForwardingCall {
     }
 
     private boolean mayOmitExtension() {
-        return site.isOn() && StaticSite.htmlFile(path).equals(path + ".html");
+        return wantsPage && StaticSite.htmlFile(path).equals(path + ".html");
     }
 
     /** An application's page must not pass for a missing script, image or other file. */
     private boolean hasSubstitute() {
-        return site.isOn() && (StaticSite.mayBePage(path) || site.notFoundStatus() == 404);
+        return wantsPage || (site.isOn() && site.notFoundStatus() == 404);
+    }
+
+    /** Adds the headers of a response that is sent in place of the requested file. */
+    private Fields inPlaceOfFile(Fields response) {
+        Fields fields = response.toBuilder().addAll(GROUP).build();
+        if (site.isOn()) {
+            for (String name : StaticSite.DESTINATION_HEADERS) {
+                fields = CompressionRules.withVary(fields, name);
+            }
+        }
+        return fields;
     }
 
     /** A date could match by accident, because the client may have it from another file. */
@@ -259,7 +277,7 @@ final class StaticSiteCall extends ForwardingCall {
             if (step == Step.FILE) {
                 return head.withFields(fields);
             }
-            fields = fields.toBuilder().remove("Last-Modified").addAll(GROUP).build();
+            fields = inPlaceOfFile(fields.toBuilder().remove("Last-Modified").build());
             return step == Step.HTML || site.notFoundStatus() == 200
                     ? head.withFields(fields)
                     : new ResponseHead(404, without(fields, OF_PAGE_ITSELF));
@@ -301,9 +319,8 @@ final class StaticSiteCall extends ForwardingCall {
             if (location != null) {
                 respond(
                         301,
-                        kept.toBuilder()
+                        inPlaceOfFile(kept).toBuilder()
                                 .remove("Content-Range")
-                                .addAll(GROUP)
                                 .add("Location", location)
                                 .build());
             } else if (setupError != null) {

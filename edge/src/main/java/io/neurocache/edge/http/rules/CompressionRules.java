@@ -195,7 +195,7 @@ public final class CompressionRules {
     }
 
     /** Adds a header name to a response's Vary header, unless it is already listed. */
-    static Fields withVary(Fields fields, String name) {
+    public static Fields withVary(Fields fields, String name) {
         List<String> vary = Tokens.list(fields, "Vary");
         if (vary.stream().anyMatch(name::equalsIgnoreCase)) {
             return fields;

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -74,6 +75,8 @@ public final class Route {
     private final List<OriginAddress> origins;
     private final @Nullable OriginGroup originGroup;
     private final StaticSite staticSite;
+    private final boolean changesDestination;
+    private final boolean readsOnlyDestination;
     private final AccessRules access;
     private final long maxUploadBytes;
     private final StorePolicy storePolicy;
@@ -153,6 +156,7 @@ public final class Route {
         series = hasDestination() ? local.series().applyAsInt(name) : 0;
         requestFields = rules.requestFields();
         staticSite = get(RouteKey.NOT_FOUND, defaultStaticSite());
+        changesDestination = changesDestination(requestFields);
         originGroup =
                 origins.isEmpty()
                         ? null
@@ -167,6 +171,7 @@ public final class Route {
                         rules.all(RouteKey.FORWARD_AUTH));
         maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
         storePolicy = newStorePolicy(rules.keyFields(), /* hasSecret= */ false);
+        readsOnlyDestination = hasNoOtherUseForDestination();
         keyNormalizer =
                 new KeyNormalizer(
                         get(
@@ -390,6 +395,33 @@ public final class Route {
     /** Returns the page for missing files, which by default only a bucket or a directory has. */
     public StaticSite staticSite() {
         return staticSite;
+    }
+
+    /** Returns whether the route changes one of the {@link StaticSite#DESTINATION_HEADERS}. */
+    boolean changesDestination() {
+        return changesDestination;
+    }
+
+    private static boolean changesDestination(FieldChanges changes) {
+        return namesDestination(changes.names())
+                || StaticSite.DESTINATION_HEADERS.stream().anyMatch(changes.added()::contains);
+    }
+
+    /**
+     * Returns whether the {@link StaticSite#DESTINATION_HEADERS} do nothing on this route except
+     * choose the response for a missing file.
+     */
+    public boolean readsOnlyDestination() {
+        return readsOnlyDestination;
+    }
+
+    private boolean hasNoOtherUseForDestination() {
+        return hasFileOrigin() && staticSite.isOn() && !namesDestination(selectingHeaders());
+    }
+
+    private static boolean namesDestination(List<String> headers) {
+        return headers.stream()
+                .anyMatch(name -> Tokens.isAmong(name, StaticSite.DESTINATION_HEADERS));
     }
 
     private StaticSite defaultStaticSite() {

@@ -128,16 +128,23 @@ final class RuleList {
             String requested, UrlPath path, RequestHead request, @Nullable InetAddress client) {
         String authority = namesHosts ? HostMap.normalized(requested) : requested;
         Route route = matchWithRewrite(authority, path, request, client);
-        if (route == null || !route.staticSite().isOn()) {
+        if (route == null || !route.staticSite().isOn() || !mayGetPage(route, path, request)) {
             return route;
         }
         String alias = StaticSite.alias(path);
-        if (alias.equals(path.target())) {
-            return route;
-        }
         Route direct =
                 matchWithRewrite(authority, UrlPath.of(alias), request.withTarget(alias), client);
         return withRestrictionsOf(direct, route, authority, path, request, client);
+    }
+
+    /**
+     * Returns whether a static site may answer a request with an HTML file. A route that changes
+     * the deciding headers can turn any request into a navigation.
+     */
+    private static boolean mayGetPage(Route route, UrlPath path, RequestHead request) {
+        return StaticSite.mayBePage(path.target())
+                || StaticSite.wantsPage(request.fields(), path.target())
+                || route.changesDestination();
     }
 
     private @Nullable Route matchWithRewrite(

@@ -1,10 +1,13 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.StaticFiles;
+import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,6 +25,9 @@ public record StaticSite(String notFoundPath, int notFoundStatus, boolean mayHol
 
     /** The name of the file that is served for a path that ends in a slash. */
     public static final String INDEX = "index.html";
+
+    /** The request headers that {@link #wantsPage} reads. */
+    public static final List<String> DESTINATION_HEADERS = List.of("Accept", "Sec-Fetch-Dest");
 
     static final StaticSite DEFAULT = new StaticSite("/404.html", 404, false);
 
@@ -60,6 +66,28 @@ public record StaticSite(String notFoundPath, int notFoundStatus, boolean mayHol
                 : url;
     }
 
+    /**
+     * Returns whether a page may answer a request for a file that does not exist. That is true for
+     * a navigation, and false for a script, style or image. If the headers do not say what the
+     * request is for, the extension decides.
+     */
+    public static boolean wantsPage(Fields request, String target) {
+        return switch (Objects.requireNonNullElse(request.combined("Sec-Fetch-Dest"), "empty")) {
+            case "document", "frame", "iframe" -> true;
+            // Browsers omit the header over plain HTTP, and service workers lose its value.
+            case "empty", "embed", "object" -> acceptsPage(request, target);
+            default -> false;
+        };
+    }
+
+    private static boolean acceptsPage(Fields request, String target) {
+        String accepted = Objects.requireNonNullElse(request.combined("Accept"), "");
+        return accepted.contains("text/html")
+                || (!accepted.startsWith("text/css")
+                        && !accepted.startsWith("image/")
+                        && mayBePage(target));
+    }
+
     /** Returns whether a path or target may be that of a page, judging by its extension. */
     public static boolean mayBePage(String target) {
         String type = MediaTypes.ofName(target);
@@ -68,20 +96,18 @@ public record StaticSite(String notFoundPath, int notFoundStatus, boolean mayHol
 
     /**
      * Returns the target of the HTML file that a target stands for, such as {@code
-     * /docs/index.html} for {@code /docs/} and {@code /post.html} for {@code /post}. A target with
-     * a well-known extension is returned unchanged.
+     * /docs/index.html} for {@code /docs/} and {@code /post.html} for {@code /post}.
      */
     public static String htmlFile(String target) {
         String path = target.substring(0, Tokens.indexOf(target, '?', 0, target.length()));
-        return path.endsWith("/") || path.endsWith(".html") || !mayBePage(path)
+        return path.endsWith("/") || path.endsWith(".html")
                 ? withIndex(target)
                 : path + ".html" + target.substring(path.length());
     }
 
     /**
      * Returns the other target under which a static site serves the same page, such as {@code
-     * /post} for {@code /post.html} and the reverse. If there is none, the target is returned
-     * unchanged.
+     * /post} for {@code /post.html} and the reverse.
      */
     static String alias(UrlPath path) {
         String target = path.target();
