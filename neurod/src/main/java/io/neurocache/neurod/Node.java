@@ -53,6 +53,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +104,12 @@ final class Node implements AutoCloseable {
     final EdgeMembership membership;
     private final RingObserver requests;
     private final OptionalAccessLog accessLog;
+
+    /**
+     * The warnings about the configuration that have been logged, which a reload does not repeat.
+     */
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+
     private final Closers parts = new Closers();
 
     // Only the watchdog's file thread uses these fields.
@@ -364,6 +371,13 @@ final class Node implements AutoCloseable {
      * key fingerprints to its peers.
      */
     void publish(Origins origins, ServerCertificate certificate) {
+        List<String> current = origins.ignoredRuleFiles();
+        warnings.retainAll(current);
+        for (String warning : current) {
+            if (warnings.add(warning)) {
+                LOG.warn("{}", warning);
+            }
+        }
         operators.replaceOrigins(origins);
         metrics.health().activated(origins.text());
         requests.purged();

@@ -2,7 +2,6 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Limits;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what visitors get from a directory. */
@@ -186,6 +186,55 @@ class DirectorySiteTest {
 
         rig.edge().activate(site(restricted + ", request-headers: { Accept: text/html }"));
         assertThat(get("/vue.js")).startsWith("403");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a.php",
+                "a.PHP",
+                "a.phtml",
+                "a.php5",
+                "a.phps",
+                "a.pht",
+                "a.phar",
+                "a.php.bak",
+                "a.php~",
+                "a.php_old",
+                "a.phpbak",
+                "a.php.txt",
+                "a.php.gz",
+                "a.php.br",
+                "docs/index.php",
+                "_redirects",
+                "_headers",
+                "_headers.gz"
+            })
+    void filesForOtherServersCountAsMissing(String name) throws IOException {
+        Files.createSymbolicLink(folder.resolve("one/link.txt"), write(name, "secret"));
+        String escaped = name.replace(".", "%2e").replace("h", "%68");
+        for (String target : List.of(name, escaped, name + "?a.html", name + "/", "link.txt")) {
+            assertThat(get("/" + target)).as(target).isEqualTo("404 sorry");
+            assertThat(get("/" + target, NAVIGATION)).as(target).isEqualTo("404 sorry");
+        }
+    }
+
+    @Test
+    void aScriptWithAnUnknownExtensionCountsAsMissing() throws IOException {
+        write("wp-config.bak", "<?php secret");
+        assertThat(get("/wp-config.bak", "Range", "bytes=6-")).isEqualTo("404 sorry");
+        assertThat(get("/wp-config.bak")).isEqualTo("404 sorry");
+    }
+
+    @Test
+    void filesThatOnlyMentionPhpAreServed() throws IOException {
+        for (String name :
+                List.of("intro.php.html", "mode.php.js", "old.php/index.html", "a.pharmacy.txt")) {
+            write(name, "<?php example");
+            assertThat(get("/" + name)).as(name).isEqualTo("200 <?php example");
+        }
+        write("intro.php", "secret");
+        assertThat(get("/intro.php")).isEqualTo("200 <?php example");
     }
 
     @Test

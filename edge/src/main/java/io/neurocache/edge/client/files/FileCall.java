@@ -156,7 +156,8 @@ final class FileCall implements OriginCall {
         long nowMillis = clock.millis();
         OpenFile found = find();
         file = found;
-        if (found == null) {
+        if (found == null || found.startsLikeScript()) {
+            closeFile();
             response = FileResponse.MISSING;
             return Unpooled.EMPTY_BUFFER;
         }

@@ -51,7 +51,7 @@ final class OpenFile implements AutoCloseable {
 
     /**
      * Opens the file that a request target names, or returns null if there is no such regular file
-     * or it is hidden.
+     * or its name keeps it from being published.
      *
      * @throws NoSuchFileException if the directory itself is missing
      * @throws AccessDeniedException if permissions or the directory's limits keep the file from
@@ -71,7 +71,7 @@ final class OpenFile implements AutoCloseable {
         try {
             FileVersion version = FileVersion.read(file);
             // Opening a FIFO or a device could block forever.
-            if (!version.isRegularFile()) {
+            if (!version.isRegularFile() || isWithheld(file)) {
                 return null;
             }
             if (directory.isConfined() && !version.isReadableByOthers()) {
@@ -107,7 +107,7 @@ final class OpenFile implements AutoCloseable {
         try {
             // Routes match the same reading of the path, so their rules apply to this file.
             String name = url.literal();
-            return url.isFile() && !Directory.isHidden(name)
+            return url.isFile() && !Directory.isHidden(name) && !isWithheld(Path.of(name))
                     ? root.resolve(name).toRealPath()
                     : null;
         } catch (AccessDeniedException e) {
@@ -118,6 +118,12 @@ final class OpenFile implements AutoCloseable {
             LOG.debug("no such file: {}", e.getMessage());
             return null;
         }
+    }
+
+    /** Returns whether a file is meant for another kind of server, and not for its visitors. */
+    private static boolean isWithheld(Path file) {
+        String name = String.valueOf(file.getFileName());
+        return PhpSource.isName(name) || Directory.isRuleFile(name);
     }
 
     private static AccessDeniedException denied(Path file, String reason) {
@@ -148,6 +154,20 @@ final class OpenFile implements AutoCloseable {
                                 relative.getName(last),
                                 Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
             }
+        }
+    }
+
+    /** Returns whether the file is a PHP script although its name does not say so. */
+    boolean startsLikeScript() throws IOException {
+        if (version.size() < PhpSource.START_BYTES
+                || !PhpSource.needsReading(String.valueOf(path.getFileName()))) {
+            return false;
+        }
+        ByteBuf start = read(0, PhpSource.START_BYTES);
+        try {
+            return PhpSource.isStart(start);
+        } finally {
+            start.release();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.address;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +13,12 @@ import java.util.stream.Stream;
  *     host's operator has named the directory
  */
 public record Directory(String path, List<String> bounds) {
+    /** The files in which hosts such as Netlify and Cloudflare Pages look for a site's rules. */
+    public static final List<String> RULE_FILES = List.of("_redirects", "_headers");
+
+    private static final Pattern RULE_FILE =
+            Pattern.compile("(?i)(" + String.join("|", RULE_FILES) + ")(\\.(br|gz|zst))?");
+
     public Directory {
         bounds = List.copyOf(bounds);
     }
@@ -27,6 +34,11 @@ public record Directory(String path, List<String> bounds) {
     public static boolean isHidden(String relativePath) {
         return Stream.of(relativePath.split("/", -1))
                 .anyMatch(name -> name.startsWith(".") && !name.equals(".well-known"));
+    }
+
+    /** Returns whether a name is that of one of the {@link #RULE_FILES} or a compressed copy. */
+    public static boolean isRuleFile(String name) {
+        return RULE_FILE.matcher(name).matches();
     }
 
     /** Returns whether the directory was chosen over the network, in the shared configuration. */

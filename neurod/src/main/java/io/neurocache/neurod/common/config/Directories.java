@@ -73,6 +73,23 @@ final class Directories {
         }
     }
 
+    /** Returns a warning if a rule's directory has files with the rules for another host. */
+    static Optional<String> ignoredRules(Rule rule) {
+        Directory directory = rule.directory();
+        if (directory == null) {
+            return Optional.empty();
+        }
+        List<String> found =
+                Directory.RULE_FILES.stream()
+                        .filter(name -> Files.isRegularFile(Path.of(directory.path(), name)))
+                        .toList();
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the node neither applies nor publishes %s in %s; write the rules as routes with redirect or headers, as shown under \"Move from a static host\" in docs/guides/folder.md"
+                                .formatted(String.join(" and ", found), directory.path()));
+    }
+
     /**
      * Returns a warning if a rule would find no files. This is not an error, because a deployment
      * may create them later, and the node's other sites must keep working.

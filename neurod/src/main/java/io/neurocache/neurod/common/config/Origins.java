@@ -197,6 +197,14 @@ public record Origins(
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns one warning for each directory that has files with the rules for another host. */
+    public List<String> ignoredRuleFiles() {
+        return ownRules(routes)
+                .flatMap(rule -> Directories.ignoredRules(rule).stream())
+                .distinct()
+                .toList();
+    }
+
     private static Stream<Rule> ownRules(Routes routes) {
         return routes.all().stream()
                 .map(Routes.Listed::rule)

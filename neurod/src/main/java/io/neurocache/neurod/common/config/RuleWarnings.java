@@ -76,6 +76,7 @@ final class RuleWarnings {
                     "the \"headers\" setting cannot remove Vary because other caches depend on it");
         }
         Directories.warning(rule).ifPresent(warnings::add);
+        Directories.ignoredRules(rule).ifPresent(warnings::add);
         return warnings;
     }
 

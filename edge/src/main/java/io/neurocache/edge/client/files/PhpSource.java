@@ -1,0 +1,54 @@
+package io.neurocache.edge.client.files;
+
+import io.netty.buffer.ByteBuf;
+import io.neurocache.edge.http.rules.MediaTypes;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes the source code of PHP scripts. The node cannot run them, and they often contain
+ * passwords, so a directory treats them as missing.
+ */
+final class PhpSource {
+    /** The length of the tag with which a script starts. */
+    static final int START_BYTES = 5;
+
+    /** Matches a PHP extension, even if a copy such as {@code a.php~} has added something to it. */
+    private static final Pattern EXTENSION =
+            Pattern.compile("(?i)\\.(php[st]?|pht(ml?)?|phar)(bak|old|orig)?(?![a-z])");
+
+    /** The types of files that are only named after a script, as {@code intro.php.html} is. */
+    private static final Pattern OTHER_TYPES =
+            Pattern.compile(
+                    "text/(html|css|javascript)|application/pdf|(audio|font|image|video)/.*");
+
+    private PhpSource() {}
+
+    /** Returns whether a file's name is that of a script, or of a backup or archive of one. */
+    static boolean isName(String name) {
+        if (!EXTENSION.matcher(name).find()) {
+            return false;
+        }
+        String type = typeOf(name);
+        return type == null || !OTHER_TYPES.matcher(type).matches();
+    }
+
+    /**
+     * Returns whether a file needs the check in {@link #isStart}, because its type is unknown. That
+     * check finds Drupal's modules and copies such as {@code wp-config.bak}.
+     */
+    static boolean needsReading(String name) {
+        return typeOf(name) == null;
+    }
+
+    /** Returns whether the first {@link #START_BYTES} of a file are those of a script. */
+    static boolean isStart(ByteBuf start) {
+        return start.toString(StandardCharsets.ISO_8859_1).equalsIgnoreCase("<?php");
+    }
+
+    private static @Nullable String typeOf(String name) {
+        // In a file's name, a question mark does not start a query.
+        return MediaTypes.ofName(name.replace('?', '_'));
+    }
+}
