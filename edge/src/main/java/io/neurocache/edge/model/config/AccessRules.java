@@ -41,9 +41,19 @@ public record AccessRules(
     static String passwordHash(String text) {
         Check.argument(
                 PASSWORD_HASH.matcher(text).matches(),
-                "must be a hash from \"openssl passwd -6\" or a bcrypt hash with a cost of 4 to 14,"
-                        + " not a plain-text password");
+                describeUnsupported(text)
+                        + "; make a supported hash with \"openssl passwd -6\", or with \"htpasswd"
+                        + " -nB USER\" and a cost of 4 to 14");
         return text;
+    }
+
+    private static String describeUnsupported(String text) {
+        if (text.startsWith("$apr1$")) {
+            return "is an MD5 hash ($apr1$), which htpasswd makes by default but is too weak";
+        }
+        return text.startsWith("$") || text.startsWith("{")
+                ? "is a hash with an unsupported format or cost"
+                : "must be a SHA-crypt or bcrypt hash, not a plain-text password or a DES hash";
     }
 
     /**

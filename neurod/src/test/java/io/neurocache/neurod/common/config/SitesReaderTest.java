@@ -485,7 +485,13 @@ final class SitesReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "basic-auth: { a: secret }|must be a hash from \"openssl passwd -6\"",
+                "basic-auth: { a: secret }|not a plain-text password or a DES hash; make a"
+                        + " supported hash with \"openssl passwd -6\"",
+                "basic-auth: { a: $apr1$x$Jq1KbqGkS0Xz0Qn1vQ0Zp/ }|which htpasswd makes by default"
+                        + " but is too weak; make a supported hash with \"openssl passwd -6\", or"
+                        + " with \"htpasswd -nB USER\"",
+                "basic-auth: { a: \"{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\" }|is a hash with an"
+                        + " unsupported format or cost; make a supported hash with",
                 "rate-limit: 100|must be REQUESTS/TIME, such as 100/1m",
                 "rate-limit: 0/1m|must allow between 1 and 1000000 requests in a period of 1s to"
                         + " 1d",
