@@ -198,6 +198,12 @@
                   <dst>/etc/default/neurocache</dst>
                 </data>
                 <data>
+                  <type>template</type>
+                  <paths>
+                    <path>etc/neurocache</path>
+                  </paths>
+                </data>
+                <data>
                   <type>link</type>
                   <linkName>/usr/bin/neurod</linkName>
                   <linkTarget>../lib/neurocache/bin/neurod</linkTarget>
