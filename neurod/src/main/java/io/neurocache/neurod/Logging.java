@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
 import io.neurocache.edge.model.config.Units;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.neurod.common.config.LogSettings;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,10 @@ final class Logging {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             if (!Integer.toString(node).equals(context.getProperty(NODE_IN_CONTEXT))) {
                 configureAgain(context);
+            }
+            context.resetTurboFilterList();
+            if (settings.addresses() == AddressFormat.SHORTENED) {
+                context.addTurboFilter(new ChannelAddressFilter());
             }
             settings.components()
                     .forEach((component, level) ->

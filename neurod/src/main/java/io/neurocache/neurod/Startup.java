@@ -174,7 +174,10 @@ final class Startup {
                                         Clock.systemUTC()));
         open.add("event archive", events::close);
         var accessLog =
-                new OptionalAccessLog(settings.accessLog().orElse(null), settings.origins());
+                new OptionalAccessLog(
+                        settings.accessLog().orElse(null),
+                        settings.log().addresses(),
+                        settings.origins());
         open.add("access log", () -> accessLog.current().ifPresent(AccessLog::close));
         var requests = new RingObserver(events.objects(), System::nanoTime);
         return new Recorders(
@@ -373,7 +376,8 @@ final class Startup {
                         recorders.events(),
                         recorders.traffic(),
                         recorders.internalErrors(),
-                        () -> recorders.accessLog().current().map(AccessLog::dropped).orElse(0L));
+                        () -> recorders.accessLog().current().map(AccessLog::dropped).orElse(0L),
+                        settings.log().addresses());
         var probes =
                 new HttpProbes(edge, () -> raft.security().requireSecret(), membership::hasKey);
         var health =

@@ -11,8 +11,10 @@ import org.slf4j.event.Level;
  * @param level the default level for NeuroCache's components
  * @param components the levels for individual components, keyed by package name relative to {@code
  *     io.neurocache}, such as {@code edge}
+ * @param addresses how visitors' addresses appear in all logs and events
  */
-public record LogSettings(Level level, Map<String, Level> components, Format format) {
+public record LogSettings(
+        Level level, Map<String, Level> components, Format format, AddressFormat addresses) {
 
     private static final String COMPONENT = "[a-z][a-z0-9]*(\\.[a-z][a-z0-9]*)*";
 
@@ -27,7 +29,7 @@ public record LogSettings(Level level, Map<String, Level> components, Format for
     }
 
     /** Parses a default level, per-component levels, or both, as in {@code info,edge=debug}. */
-    static LogSettings parse(String text, Format format) {
+    static LogSettings parse(String text, Format format, AddressFormat addresses) {
         Level level = Level.INFO;
         Map<String, Level> components = new LinkedHashMap<>();
         for (String part : text.split(",", -1)) {
@@ -43,6 +45,6 @@ public record LogSettings(Level level, Map<String, Level> components, Format for
                         component, Values.oneOf(Level.class).apply(part.substring(equals + 1)));
             }
         }
-        return new LogSettings(level, components, format);
+        return new LogSettings(level, components, format, addresses);
     }
 }

@@ -430,8 +430,13 @@ final class SettingsReader {
 
     private LogSettings log() {
         LogSettings.Format format = choice(Flag.LOG_FORMAT, LogSettings.Format.PLAIN);
-        LogSettings defaults = LogSettings.parse(options.isInteractive() ? "warn" : "info", format);
-        return value(Flag.LOG_LEVEL, text -> LogSettings.parse(text, format), defaults);
+        AddressFormat addresses =
+                Boolean.TRUE.equals(value(Flag.SHORTEN_ADDRESSES, Units::parseOnOrOff))
+                        ? AddressFormat.SHORTENED
+                        : AddressFormat.FULL;
+        LogSettings defaults =
+                LogSettings.parse(options.isInteractive() ? "warn" : "info", format, addresses);
+        return value(Flag.LOG_LEVEL, text -> LogSettings.parse(text, format, addresses), defaults);
     }
 
     private Optional<Path> snapshots(Path dataDirectory) {

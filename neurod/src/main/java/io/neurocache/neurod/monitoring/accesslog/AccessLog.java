@@ -6,6 +6,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.ResponseListener;
 import io.neurocache.neurod.common.config.AccessLogSettings;
+import io.neurocache.neurod.common.config.AddressFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,7 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
 
     private final @Nullable Path path;
     private final LineFormat format;
+    private final AddressFormat addresses;
     private final InstantSource clock;
     private final List<Lines> all = new CopyOnWriteArrayList<>();
     private final FastThreadLocal<Lines> ofEventLoop =
@@ -88,9 +90,11 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
     }
 
     /** Opens the log without starting the writer thread. */
-    AccessLog(AccessLogSettings settings, InstantSource clock) throws IOException {
+    AccessLog(AccessLogSettings settings, AddressFormat addresses, InstantSource clock)
+            throws IOException {
         this.path = settings.file();
         this.format = LineFormat.valueOf(settings.format().name());
+        this.addresses = addresses;
         this.clock = clock;
         this.file = new LogFile(path);
         this.writer = Thread.ofPlatform().name("access-log").daemon().unstarted(this::run);
@@ -102,9 +106,10 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
      * @param clock provides the timestamp of each line
      * @throws IOException if the log file cannot be opened for writing
      */
-    public static AccessLog open(AccessLogSettings settings, InstantSource clock)
+    public static AccessLog open(
+            AccessLogSettings settings, AddressFormat addresses, InstantSource clock)
             throws IOException {
-        AccessLog log = new AccessLog(settings, clock);
+        AccessLog log = new AccessLog(settings, addresses, clock);
         log.start();
         return log;
     }
@@ -162,7 +167,8 @@ public final class AccessLog implements ResponseListener, AutoCloseable {
         Lines lines = ofEventLoop.get();
         LineBuffer buffer = lines.takeOrCreate();
         if (buffer.length() < Math.min(MAX_BYTES, MAX_TOTAL_BYTES / all.size())) {
-            format.append(buffer, response, clock.millis());
+            String client = addresses.format(response.visitor().address());
+            format.append(buffer, response, client, clock.millis());
         } else {
             dropped.increment();
         }

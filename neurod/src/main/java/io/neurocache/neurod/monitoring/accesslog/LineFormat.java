@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.accesslog;
 
-import io.netty.util.NetUtil;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlText;
@@ -21,12 +20,11 @@ enum LineFormat {
      */
     JSON {
         @Override
-        void append(LineBuffer to, RequestRecord response, long millis) {
+        void append(LineBuffer to, RequestRecord response, String client, long millis) {
             RequestHead request = response.request();
             Route route = response.route();
             to.add("{\"ts\":\"").addTime(millis, ISO).add(".").add(Math.floorMod(millis, 1000L), 3);
-            to.add("Z\",\"client_ip\":\"")
-                    .add(NetUtil.toAddressString(response.visitor().address()));
+            to.add("Z\",\"client_ip\":\"").add(client);
             to.add("\",\"method\":\"").add(request.method(), Escaping.JSON);
             to.add("\",\"host\":\"").add(request.authority(), Escaping.JSON);
             to.add("\",\"uri\":\"").add(UrlText.of(request.target()), Escaping.JSON);
@@ -47,11 +45,9 @@ enum LineFormat {
     },
     COMBINED {
         @Override
-        void append(LineBuffer to, RequestRecord response, long millis) {
+        void append(LineBuffer to, RequestRecord response, String client, long millis) {
             RequestHead request = response.request();
-            to.add(NetUtil.toAddressString(response.visitor().address()))
-                    .add(" - - [")
-                    .addTime(millis, CLF);
+            to.add(client).add(" - - [").addTime(millis, CLF);
             to.add("] \"").add(orDash(request.method()), Escaping.HEX);
             to.add(" ").add(UrlText.of(orDash(request.target())), Escaping.HEX);
             to.add(" ").add(protocol(response.protocol()));
@@ -71,9 +67,10 @@ enum LineFormat {
     /**
      * Appends the log line for a response.
      *
+     * @param client the visitor's address, in the form in which it may be logged
      * @param millis when the response ended, in milliseconds since the epoch
      */
-    abstract void append(LineBuffer to, RequestRecord response, long millis);
+    abstract void append(LineBuffer to, RequestRecord response, String client, long millis);
 
     private static String protocol(HttpVersion version) {
         return switch (version) {

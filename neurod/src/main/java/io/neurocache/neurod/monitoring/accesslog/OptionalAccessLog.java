@@ -2,6 +2,7 @@ package io.neurocache.neurod.monitoring.accesslog;
 
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.neurod.common.config.AccessLogSettings;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.StartException;
 import java.time.Clock;
@@ -19,6 +20,7 @@ public final class OptionalAccessLog {
     private static final Logger LOG = LoggerFactory.getLogger(OptionalAccessLog.class);
 
     private final @Nullable AccessLogSettings settings;
+    private final AddressFormat addresses;
     private volatile @Nullable AccessLog log;
 
     /**
@@ -28,9 +30,11 @@ public final class OptionalAccessLog {
      * @param settings the access log settings, or null if the log is disabled
      * @throws StartException if the file cannot be opened
      */
-    public OptionalAccessLog(@Nullable AccessLogSettings settings, Origins origins)
+    public OptionalAccessLog(
+            @Nullable AccessLogSettings settings, AddressFormat addresses, Origins origins)
             throws StartException {
         this.settings = settings;
+        this.addresses = addresses;
         openIfNeeded(origins);
     }
 
@@ -41,7 +45,7 @@ public final class OptionalAccessLog {
                     StartException.attempt(
                             "cannot open the access log",
                             "see --access-log in neurod --help",
-                            () -> AccessLog.open(wanted, Clock.systemUTC()));
+                            () -> AccessLog.open(wanted, addresses, Clock.systemUTC()));
         }
     }
 

@@ -7,6 +7,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.ServerCertificate;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
@@ -131,6 +132,7 @@ public final class HealthMonitor {
      *
      * @param data the node's data directory
      * @param droppedLogLines supplies the total number of access log lines dropped so far
+     * @param addresses how problems name a client, because they are logged and archived
      */
     public HealthMonitor(
             Edge edge,
@@ -139,12 +141,13 @@ public final class HealthMonitor {
             ClusterHealth cluster,
             InternalErrors internalErrors,
             Path data,
-            LongSupplier droppedLogLines) {
+            LongSupplier droppedLogLines,
+            AddressFormat addresses) {
         this.edge = edge;
         this.events = events;
         this.raft = raft;
         this.tracker = new ProblemTracker(this::publish);
-        this.traffic = new TrafficCheck(edge);
+        this.traffic = new TrafficCheck(edge, addresses);
         this.cluster = cluster;
         this.internalErrors = internalErrors;
         this.data = data;

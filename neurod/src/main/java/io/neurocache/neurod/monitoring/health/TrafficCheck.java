@@ -14,6 +14,7 @@ import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
 import java.time.Instant;
@@ -56,6 +57,7 @@ final class TrafficCheck {
                     + " neuroctl cache origins to see which origin it is.";
 
     private final Edge edge;
+    private final AddressFormat addresses;
     private final FloodCheck floods;
     private final RecentErrors clientErrors = new RecentErrors();
     private final RecentErrors maintenancePages = new RecentErrors();
@@ -72,8 +74,9 @@ final class TrafficCheck {
 
     private volatile String changeHint = "";
 
-    TrafficCheck(Edge edge) {
+    TrafficCheck(Edge edge, AddressFormat addresses) {
         this.edge = edge;
+        this.addresses = addresses;
         this.floods = new FloodCheck(edge);
     }
 
@@ -106,16 +109,25 @@ final class TrafficCheck {
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
-        for (var refusal : edge.refusedPurges()) {
-            String message =
-                    "A purge from %s was refused, so visitors may see outdated pages. %s"
-                            .formatted(refusal.client(), refusal.reason());
-            findings.add(Kind.PURGE_REFUSED.about(refusal.client(), message, refusal.hint()));
-        }
+        refusedPurges(findings);
         LearnedCookies cookies = edge.learnedCookies();
         cookies.sites().stream()
                 .filter(site -> cookies.of(site).overflows())
                 .forEach(site -> findings.add(tooManyCookies(site)));
+    }
+
+    private void refusedPurges(List<Finding> findings) {
+        Set<String> clients = new HashSet<>();
+        for (var refusal : edge.refusedPurges()) {
+            String client = addresses.inMessage(refusal.client());
+            if (clients.add(client)) {
+                String message =
+                        "A purge from %s was refused, so visitors may see outdated pages. %s"
+                                .formatted(client, refusal.reason());
+                String hint = refusal.hint().replace(refusal.client(), client);
+                findings.add(Kind.PURGE_REFUSED.about(client, message, hint));
+            }
+        }
     }
 
     /** Describes how an origin treats the node's own requests, and says what to change. */

@@ -7,6 +7,7 @@ import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
@@ -62,7 +63,8 @@ public final class NodeMetrics implements AutoCloseable {
             NodeEvents events,
             TrafficSampler traffic,
             InternalErrors internalErrors,
-            LongSupplier droppedLogLines) {}
+            LongSupplier droppedLogLines,
+            AddressFormat addresses) {}
 
     /**
      * Creates the collector and loads the saved history. The node's uptime is measured from this
@@ -80,7 +82,8 @@ public final class NodeMetrics implements AutoCloseable {
                         cluster,
                         parts.internalErrors,
                         data,
-                        parts.droppedLogLines);
+                        parts.droppedLogLines,
+                        parts.addresses);
         this.history =
                 new MetricsHistory(data.resolve("metrics-history"), parts.raft.status().node());
         this.sites = new SiteHistory(data.resolve("site-history"));

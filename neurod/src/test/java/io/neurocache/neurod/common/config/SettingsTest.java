@@ -391,7 +391,8 @@ final class SettingsTest {
                         Map.of(
                                 "edge", Level.DEBUG,
                                 "edge.cache", Level.TRACE),
-                        LogSettings.Format.JSON),
+                        LogSettings.Format.JSON,
+                        AddressFormat.FULL),
                 read().log());
 
         flag("--log-level", "..=debug");

@@ -15,6 +15,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.common.config.AccessLogSettings;
 import io.neurocache.neurod.common.config.AccessLogSettings.Format;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,8 @@ class AccessLogTest {
     }
 
     private AccessLog open(Format format) throws IOException {
-        return AccessLog.open(new AccessLogSettings(file(), format, false), CLOCK);
+        return AccessLog.open(
+                new AccessLogSettings(file(), format, false), AddressFormat.FULL, CLOCK);
     }
 
     @Test
@@ -126,7 +128,11 @@ class AccessLogTest {
     @Test
     void dropsLinesIfTheDiskIsTooSlow() throws IOException {
         String longAgent = "x".repeat(4096);
-        AccessLog log = new AccessLog(new AccessLogSettings(file(), Format.JSON, false), CLOCK);
+        AccessLog log =
+                new AccessLog(
+                        new AccessLogSettings(file(), Format.JSON, false),
+                        AddressFormat.FULL,
+                        CLOCK);
         for (int i = 0; i < 1100; i++) {
             log.responseEnded(EndedResponse.to("/", "User-Agent", longAgent));
         }

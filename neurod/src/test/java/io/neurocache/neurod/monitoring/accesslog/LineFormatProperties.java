@@ -51,7 +51,7 @@ class LineFormatProperties {
                         new RequestHead("GET", "http", "a", path, Fields.of("User-Agent", agent)),
                         Outcome.MISS);
         LineBuffer buffer = new LineBuffer();
-        format.append(buffer, response, 0);
+        format.append(buffer, response, "192.0.2.1", 0);
         return new String(buffer.toBytes(), StandardCharsets.US_ASCII);
     }
 }

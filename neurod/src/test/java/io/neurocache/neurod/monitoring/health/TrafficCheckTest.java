@@ -8,6 +8,7 @@ import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.AddressFormat;
 import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class TrafficCheckTest {
         OriginAddress origin = OriginAddress.parse("http://127.0.0.1:1");
         try (EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin))) {
             OriginStats stats = rig.edge().originStats(origin);
-            var check = new TrafficCheck(rig.edge());
+            var check = new TrafficCheck(rig.edge(), AddressFormat.FULL);
             check.run(new ArrayList<>(), new HashSet<>());
 
             // The errors first raise the error ratio, and later count only as the last three calls.
@@ -56,7 +57,7 @@ class TrafficCheckTest {
                                                 "HTTP/1.1 500 Error\r\n"
                                                         + "Content-Length: 0\r\n\r\n")));
                 EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
-            var check = new TrafficCheck(rig.edge());
+            var check = new TrafficCheck(rig.edge(), AddressFormat.FULL);
             check.activated("first", Instant.EPOCH);
             assertThat(errorHint(check)).isEmpty();
             for (int i = 0; i < 5; i++) {
@@ -83,7 +84,7 @@ class TrafficCheckTest {
                 });
         try (FakeOrigin origin = FakeOrigin.start(firewall);
                 EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
-            var check = new TrafficCheck(rig.edge());
+            var check = new TrafficCheck(rig.edge(), AddressFormat.FULL);
             check.run(new ArrayList<>(), new HashSet<>());
             for (int i = 0; i < 10; i++) {
                 rig.ask("GET", "a", "/" + i / 2);
@@ -220,7 +221,7 @@ class TrafficCheckTest {
                             .formatted(origin.address());
             Path file = Files.writeString(folder.resolve("origins.yaml"), sites);
             try (EdgeRig rig = EdgeRig.start(folder, OriginsFile.read(file).routes())) {
-                var check = new TrafficCheck(rig.edge());
+                var check = new TrafficCheck(rig.edge(), AddressFormat.FULL);
                 check.run(new ArrayList<>(), new HashSet<>());
                 for (int i = 0; i < 5; i++) {
                     rig.ask("GET", "a", "/" + i);
