@@ -18,7 +18,8 @@ test.describe("on a node of its own", () => {
         await expect(page.locator(".verdict h2")).toHaveText("Not stored");
         await expect(page.locator(".chain .decides strong")).toHaveText("Set-Cookie");
         await expect(page.locator(".headers .decides dt")).toHaveText("set-cookie");
-        await expect(page.getByRole("main")).toContainText("preset=generic");
+        await expect(page.getByRole("main")).toContainText("This is correct for a cart");
+        await expect(page.getByRole("main")).not.toContainText("preset=generic");
         await expect(page.getByRole("main")).not.toContainText("set-cookie: strip");
         await expect(page.getByTestId("forecast")).toContainText("Not refreshed");
         await expect(page.locator(".requests .error"), "the legend and one request").toHaveCount(2);

@@ -13,14 +13,17 @@ import io.neurocache.edge.http.rules.VariantSet;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.config.NameParser;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.insight.KeyHistory;
 import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.RequestHistory;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.edge.model.insight.UrlReport.OtherPages;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
@@ -47,6 +50,7 @@ public final class CacheInspector {
     private final ActiveFills fills;
     private final FailedRefreshes failedRefreshes;
     private final RequestHistory history;
+    private final PageProblems pageProblems;
 
     private final StoredObjects objects;
     private final ResponseStore store;
@@ -57,10 +61,12 @@ public final class CacheInspector {
             StoredObjects objects,
             ActiveFills fills,
             FailedRefreshes failedRefreshes,
-            RequestHistory history) {
+            RequestHistory history,
+            PageProblems pageProblems) {
         this.fills = fills;
         this.failedRefreshes = failedRefreshes;
         this.history = history;
+        this.pageProblems = pageProblems;
 
         this.objects = objects;
         this.store = objects.store();
@@ -262,13 +268,34 @@ public final class CacheInspector {
     private UrlReport report(Routes routes, String name) {
         if (!CacheKey.isPage(name)) {
             var head = new RequestHead("GET", "http", "", "/" + name, Fields.EMPTY);
-            return report(CacheRequest.ofKey(routes, head, null, name, 0), null, false);
+            return report(
+                    CacheRequest.ofKey(routes, head, null, name, 0),
+                    null,
+                    false,
+                    OtherPages.UNKNOWN);
         }
         Site site = routes.sites().find(CacheKey.authority(name));
-        return report(CacheRequest.ofUrl(routes, name, Fields.EMPTY), site, routes.hasOneSite());
+        CacheRequest request = CacheRequest.ofUrl(routes, name, Fields.EMPTY);
+        return report(
+                request, site, routes.hasOneSite(), otherPages(routes, name, request.route()));
     }
 
-    private UrlReport report(CacheRequest request, @Nullable Site site, boolean isOnlySite) {
+    private OtherPages otherPages(Routes routes, String url, @Nullable Route route) {
+        if (route == null) {
+            return OtherPages.UNKNOWN;
+        }
+        CacheRequest home = CacheRequest.ofUrl(routes, homePage(url), Fields.EMPTY);
+        StoredCopy copy = copy(home.key(), home);
+        boolean isHomeCacheable =
+                copy != null
+                        && copy.status() == 200
+                        && copy.freshness().source().isExplicit()
+                        && !copy.freshness().isNeverFresh();
+        return new OtherPages(isHomeCacheable, pageProblems.formsEverywhere(route.site()));
+    }
+
+    private UrlReport report(
+            CacheRequest request, @Nullable Site site, boolean isOnlySite, OtherPages otherPages) {
         String key = request.key();
         StoredCopy copy = copy(key, request);
         if (copy == null && CacheKey.schemeLength(key) > 0) {
@@ -291,7 +318,8 @@ public final class CacheInspector {
                 !context.counters()
                         .audit
                         .personalizedPages(context.clock().millis(), key::equals)
-                        .isEmpty());
+                        .isEmpty(),
+                otherPages);
     }
 
     private @Nullable StoredCopy copy(String key, CacheRequest request) {

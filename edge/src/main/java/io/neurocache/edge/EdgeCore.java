@@ -324,7 +324,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                                 .andThen(safeObservers.starts()),
                         safeObservers.responses(),
                         counters.bytesToPeers);
-        inspector = new CacheInspector(context, objects, fills, failedRefreshes, history);
+        inspector =
+                new CacheInspector(context, objects, fills, failedRefreshes, history, pageProblems);
 
         Path pollFile = Path.of(storage.slab().home() + ".polls");
         poller =

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.cluster.admin.AdminReply.Fix;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.model.config.Route;
@@ -11,14 +12,17 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Obstacle.Kind;
 import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.PageProblems.FormsEverywhere;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.monitoring.health.PageRole;
 import io.neurocache.neurod.monitoring.health.UnfitPages;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,17 +46,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param site the site, or null if a site's settings would not apply to the requests
  * @param isOnlySite whether commands can omit the site's name
- * @param isForPages whether the responses are HTML pages
+ * @param forms the forms that nearly all of the site's pages have, or null
+ * @param url the URL that the advice is for, or null if it is for all of the site's pages
  */
-record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
+record Advisor(
+        @Nullable Site site,
+        boolean isOnlySite,
+        @Nullable FormsEverywhere forms,
+        @Nullable UrlReport url) {
     /** The header to suggest for a response that needs a lifetime. */
     static final String LIFETIME = "CDN-Cache-Control: max-age=60";
 
-    /** What to do about a page that passes through because of a form. */
-    static final String FOR_FORMS =
-            "This keeps the form working. If it works without a session, add its action to the"
-                    + " site's ignore-forms setting. If most pages have the form, neuroctl status"
-                    + " prints the command.";
+    /** The advice for as long as an application shows its installer. */
+    static final Advice INSTALLING =
+            new Advice(
+                    "The application is still being installed",
+                    "Finish the installation, and then open the home page. Leave the site's preset"
+                            + " at auto, which is the default, so that the node can recognize the"
+                            + " application and cache its pages.");
 
     /** Stands for all the obstacles that the generic preset removes. */
     private static final Obstacle NEEDS_PRESET = new Obstacle(Kind.NO_LIFETIME, "");
@@ -68,6 +80,19 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                     Kind.PURGED,
                     Kind.FIRST_VISIT);
 
+    /** The kinds of obstacle that keep a page from being cached for any guest. */
+    private static final Set<Kind> UNCACHEABLE =
+            Set.of(
+                    Kind.SET_COOKIE,
+                    Kind.FORBIDDEN,
+                    Kind.NO_LIFETIME,
+                    Kind.FORM,
+                    Kind.RANDOM_VALUE,
+                    Kind.CSRF_TOKEN,
+                    Kind.INCOMPLETE,
+                    Kind.NODE_REFUSED,
+                    Kind.OTHER);
+
     /** The visits that met the same kind of obstacle, and the advice for them. */
     record Group<T>(Kind kind, Advice advice, List<T> visits) {}
 
@@ -76,8 +101,10 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
      *
      * @param blocked the number of their visits that only the generic preset would have cached
      * @param cacheable the number of their visits to pages that can be cached already
+     * @param obstacle the main reason why they do not get cached pages, or null if they mostly do
+     *     or if nothing is known about them
      */
-    private record Guests(double blocked, double cacheable) {
+    private record Guests(double blocked, double cacheable, @Nullable Obstacle obstacle) {
         /**
          * An application that marks most of its pages forbids the others on purpose, as a shop does
          * with its cart. The preset would override that.
@@ -88,23 +115,63 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     }
 
     static Advisor forPages(@Nullable Site site, boolean isOnlySite) {
-        return new Advisor(site, isOnlySite, /* isForPages= */ true);
+        return new Advisor(site, isOnlySite, null, null);
     }
 
     static Advisor forUrl(UrlReport report) {
         Site site = report.site();
         Route route = report.route();
-        StoredCopy copy = report.copy();
-        OriginResponse response = report.history().response();
-        boolean isPage =
-                copy != null
-                        ? copy.status() == 200 && MediaTypes.isHtml(copy.fields())
-                        : response != null
-                                && response.status() == 200
-                                && MediaTypes.isHtml(response.fields());
         boolean hasSiteOrigin =
                 site != null && route != null && route.origins().equals(site.origins());
-        return new Advisor(hasSiteOrigin ? site : null, report.isOnlySite(), isPage);
+        return new Advisor(
+                hasSiteOrigin ? site : null,
+                report.isOnlySite(),
+                report.otherPages().forms(),
+                report);
+    }
+
+    /** Returns an advisor that also knows what a report says about the site's other pages. */
+    Advisor knowing(UrlReport report) {
+        return new Advisor(site, isOnlySite, report.otherPages().forms(), url);
+    }
+
+    /**
+     * Returns the obstacle to report for a page with the given path and query. A cart or an
+     * installer is not meant to be cached, so its headers say nothing about the site's other pages.
+     */
+    static Obstacle onPage(String target, Obstacle seen) {
+        if (!UNCACHEABLE.contains(seen.kind()) && !isCookie(seen)) {
+            return seen;
+        }
+        return switch (PageRole.of(target)) {
+            case CONTENT -> seen;
+            case PERSONAL -> new Obstacle(Kind.PERSONAL_PAGE, "");
+            case INSTALLER -> new Obstacle(Kind.INSTALLER, "");
+        };
+    }
+
+    /** Works like {@link #onPage} for this advisor's URL, if that is a page. */
+    Obstacle onOwnPage(Obstacle seen) {
+        return url != null && isForPages() ? onPage(url.request().target(), seen) : seen;
+    }
+
+    /** Returns whether a visitor counted as signed in because of a cookie. */
+    static boolean isCookie(Obstacle obstacle) {
+        return obstacle.kind() == Kind.COOKIE || obstacle.kind() == Kind.COOKIE_AND_RESPONSE;
+    }
+
+    private boolean isForPages() {
+        return url == null || MediaTypes.isHtml(headersIfOk(url));
+    }
+
+    /** Returns the headers of the copy or the last response, or none if its status is not 200. */
+    private static Fields headersIfOk(UrlReport report) {
+        StoredCopy copy = report.copy();
+        OriginResponse response = report.history().response();
+        if (copy != null) {
+            return copy.status() == 200 ? copy.fields() : Fields.EMPTY;
+        }
+        return response != null && response.status() == 200 ? response.fields() : Fields.EMPTY;
     }
 
     /** Returns the preset of the site's application, if that is known. */
@@ -119,17 +186,10 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
      */
     <T> List<Group<T>> rank(
             List<T> visits, Function<T, Obstacle> obstacle, ToDoubleFunction<T> weight) {
-        double blocked =
-                visits.stream()
-                        .filter(each -> needsPreset(obstacle.apply(each)))
-                        .mapToDouble(weight)
-                        .sum();
-        double cacheable =
-                visits.stream()
-                        .filter(each -> CACHEABLE.contains(obstacle.apply(each).kind()))
-                        .mapToDouble(weight)
-                        .sum();
-        var guests = new Guests(blocked, cacheable);
+        Map<Obstacle, Double> counts = new LinkedHashMap<>();
+        visits.forEach(each ->
+                counts.merge(obstacle.apply(each), weight.applyAsDouble(each), Double::sum));
+        Guests guests = guests(counts);
         Function<T, Obstacle> cause = obstacle.andThen(each -> cause(each, guests));
         Function<Obstacle, Advice> adviser =
                 guests.callForPreset() ? this::advise : this::adviseWithoutPreset;
@@ -146,19 +206,44 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                 .toList();
     }
 
+    private Guests guests(Map<Obstacle, Double> counts) {
+        double blocked = sum(counts, each -> !isCookie(each) && needsPreset(each));
+        double cacheable = sum(counts, each -> CACHEABLE.contains(each.kind()));
+        Predicate<Obstacle> isUncacheable = each -> UNCACHEABLE.contains(each.kind());
+        // A tie counts against the pages, because some defects show only at the second visit.
+        if (sum(counts, isUncacheable) < cacheable) {
+            return new Guests(blocked, cacheable, null);
+        }
+        Obstacle obstacle =
+                counts.keySet().stream()
+                        .filter(isUncacheable)
+                        .max(Comparator.comparingDouble(counts::get))
+                        .orElse(forms == null ? null : new Obstacle(Kind.FORM, ""));
+        return new Guests(blocked, cacheable, obstacle);
+    }
+
+    private static double sum(Map<Obstacle, Double> counts, Predicate<Obstacle> which) {
+        return counts.keySet().stream().filter(which).mapToDouble(counts::get).sum();
+    }
+
     /**
      * Returns the obstacle to remove first. A visitor's cookie is not to blame if guests without
      * one get no cached pages either, because such an application usually gives everyone a session.
      */
     private Obstacle cause(Obstacle seen, Guests guests) {
-        return switch (seen.kind()) {
-            case COOKIE -> guests.blocked > guests.cacheable ? NEEDS_PRESET : seen;
-            case COOKIE_AND_RESPONSE ->
-                    mayUsePreset() && guests.callForPreset()
-                            ? NEEDS_PRESET
-                            : new Obstacle(Kind.COOKIE, seen.name());
-            default -> needsPreset(seen) && guests.callForPreset() ? NEEDS_PRESET : seen;
-        };
+        Obstacle first = isCookie(seen) && guests.obstacle != null ? guests.obstacle : seen;
+        if (needsPreset(first) && guests.callForPreset()) {
+            return NEEDS_PRESET;
+        }
+        if (!isCookie(first)) {
+            return first;
+        }
+        // Under the generic preset, only the body of a guest's page shows whether it is cacheable.
+        boolean looksCacheable =
+                first.kind() == Kind.COOKIE && preset().orElse(null) != Preset.GENERIC;
+        boolean isToBlame =
+                looksCacheable || guests.cacheable > 0 || (url != null && url.copy() != null);
+        return new Obstacle(isToBlame ? Kind.COOKIE : Kind.COOKIE_AND_RESPONSE, first.name());
     }
 
     private <T> Group<T> group(
@@ -180,16 +265,25 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     }
 
     private boolean mayUsePreset() {
-        return isForPages && site != null && !site.origins().isEmpty() && preset().isEmpty();
+        return isForPages() && site != null && !site.origins().isEmpty() && preset().isEmpty();
     }
 
     private boolean needsPreset(Obstacle obstacle) {
         return switch (obstacle.kind()) {
-            case NO_LIFETIME, SET_COOKIE -> mayUsePreset();
+            case NO_LIFETIME -> mayUsePreset();
+            case SET_COOKIE, COOKIE_AND_RESPONSE -> mayUsePreset() && !mayBeException();
             // The preset still obeys a header that is meant for CDNs.
-            case FORBIDDEN -> mayUsePreset() && !isForCdns(obstacle.name());
+            case FORBIDDEN -> mayUsePreset() && !mayBeException() && !isForCdns(obstacle.name());
             default -> false;
         };
+    }
+
+    /**
+     * The visits to one URL do not show whether the application marks most of its pages, so its
+     * home page stands for them.
+     */
+    private boolean mayBeException() {
+        return url != null && url.otherPages().isHomeCacheable();
     }
 
     private static boolean isForCdns(String header) {
@@ -197,7 +291,8 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     }
 
     /** Returns the advice for a single obstacle. */
-    Advice advise(Obstacle obstacle) {
+    Advice advise(Obstacle seen) {
+        Obstacle obstacle = onOwnPage(seen);
         if (needsPreset(obstacle)) {
             return new Advice(
                     "The application does not mark its pages as cacheable",
@@ -248,14 +343,16 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                                     + " that the origin is running on the configured port, and read"
                                     + " its log. During an outage, visitors get only the pages that"
                                     + " are already stored, for as long as stale-if-error allows.");
-            case COOKIE, COOKIE_AND_RESPONSE ->
+            case COOKIE_AND_RESPONSE ->
+                    new Advice(
+                            "Only visitors with " + cookies(name) + " have been seen so far",
+                            "They count as signed in, so the node cannot tell yet whether guests"
+                                    + " get cached pages. Open the page in a new private window,"
+                                    + " and then check again.");
+            case COOKIE ->
                     new Advice(
                             "Visitors count as signed in because of " + cookies(name),
-                            "This is correct for a login or a cart. If the page does not depend on"
-                                + " a cookie, list only the application's login and cart cookies in"
-                                + " pass-cookies, so that no others count. Put a language or"
-                                + " currency cookie in key-cookies. To see what a new guest gets,"
-                                + " open the page in a private window.");
+                            CookieAdvice.forNames(name));
             case HEADER ->
                     new Advice(
                             "Visitors count as signed in because of the header " + name,
@@ -272,11 +369,15 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
             case FORBIDDEN ->
                     new Advice(
                             "The origin prevents caching with \"" + name + "\"",
-                            allowCaching(name, preset),
+                            unlessJson(allowCaching(name, preset)),
                             null);
             case NO_LIFETIME ->
-                    new Advice("The origin does not specify a lifetime", addLifetime(preset), null);
-            case FORM -> new Advice("Pages have a form that may need a session", FOR_FORMS);
+                    new Advice(
+                            "The origin does not specify a lifetime",
+                            unlessJson(addLifetime(preset)),
+                            null);
+            case FORM ->
+                    new Advice("Pages have a form that may need a session", ignoreForms(), null);
             case RANDOM_VALUE ->
                     new Advice(
                             "Pages have " + UnfitPages.randomValue(name), acceptValue(name), null);
@@ -296,6 +397,13 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                                 + " page is for everyone, exempt the address 192.88.99.1 and the"
                                 + " user agent NeuroCache from rate limits, bans, bot filters and"
                                 + " hotlink protection.");
+            case PERSONAL_PAGE ->
+                    new Advice(
+                            "Pages such as a cart, an account or a login are not cached",
+                            "This is correct for a cart, an account or a login, which the URL"
+                                    + " suggests. Such a page differs between visitors, so no"
+                                    + " setting can safely cache it.");
+            case INSTALLER -> INSTALLING;
             case RULE ->
                     new Advice(
                             "The rule for " + name + " bypasses the cache",
@@ -339,6 +447,25 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                                 + " query parameter makes every URL new without changing the page,"
                                 + " add it to ignore-query.");
         };
+    }
+
+    /** Replaces the advice for a response without a lifetime if that response is JSON. */
+    private Change unlessJson(Change other) {
+        return url != null && MediaTypes.isJson(headersIfOk(url))
+                ? PolledJson.advise(url, headersIfOk(url))
+                : other;
+    }
+
+    /** This advice is not a {@link Fix}, because the operator has to try the form first. */
+    private Change ignoreForms() {
+        if (forms == null) {
+            return Change.of(UnfitPages.FOR_FORM);
+        }
+        String command = UnfitPages.commandToIgnore(forms);
+        return new Change(
+                UnfitPages.forForms(forms),
+                command,
+                command.isEmpty() ? Target.NOTHING : Target.SHELL);
     }
 
     /** This advice is not a {@link Fix}, because one click must not be able to share a session. */
@@ -395,7 +522,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         if (preset != null && !preset.advice().isEmpty()) {
             return Change.of(caution + "However, " + preset.advice());
         }
-        if (preset != null && preset.isLongLived() && isForPages) {
+        if (preset != null && preset.isLongLived() && isForPages()) {
             return Change.of(caution + keepLonger(/* isStatedByOrigin= */ true, preset));
         }
         return new Change(

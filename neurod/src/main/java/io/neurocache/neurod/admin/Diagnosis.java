@@ -19,6 +19,7 @@ import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.neurod.monitoring.health.PageRole;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -198,7 +199,14 @@ public record Diagnosis(
                         : ofResponse(report, now).asVisitorsSawIt(report);
         return mayLeak(report) && diagnosis.verdict != Verdict.FAILING
                 ? diagnosis.withPersonalizationWarning()
-                : diagnosis;
+                : diagnosis.unlessInstalling(report);
+    }
+
+    private Diagnosis unlessInstalling(UrlReport report) {
+        return redirectsToInstaller(report)
+                ? followedBy(" " + Advisor.INSTALLING.title() + ".")
+                        .with(Advisor.INSTALLING.change())
+                : this;
     }
 
     /**
@@ -211,8 +219,9 @@ public record Diagnosis(
             return this;
         }
         boolean isFailing = recent.getLast().kind() == Obstacle.Kind.ERROR;
+        Advisor advisor = Advisor.forUrl(report);
         var groups =
-                Advisor.forUrl(report).rank(recent, each -> each, _ -> 1).stream()
+                advisor.rank(recent, advisor::onOwnPage, _ -> 1).stream()
                         .filter(each ->
                                 isFailing
                                         ? each.kind() == Obstacle.Kind.ERROR
@@ -232,8 +241,8 @@ public record Diagnosis(
         if (verdict != Verdict.CACHED) {
             // The diagnosis already has a reason, but only the visits show whether a cookie is to
             // blame.
-            if (largest.kind() == Obstacle.Kind.COOKIE) {
-                return followedBy(" " + seen).with(advice.change());
+            if (largest.kind() == Obstacle.Kind.COOKIE || Advisor.isCookie(recent.getLast())) {
+                return followedBy(" " + seen).with(unlessFutile(report, advice.change()));
             }
             return largest.kind() == Obstacle.Kind.NO_LIFETIME && advice.fix() != null
                     ? with(advice.change())
@@ -248,6 +257,15 @@ public record Diagnosis(
         return missed > 1 && missed >= Collections.frequency(recent, Obstacle.NONE)
                 ? Code.NOT_SERVED.of(seen + " A copy is stored. " + text, advice.change())
                 : followedBy(" " + seen);
+    }
+
+    /** Returns whether the origin has last redirected the URL to its application's installer. */
+    static boolean redirectsToInstaller(UrlReport report) {
+        OriginResponse response = report.history().response();
+        String location = response == null ? null : response.fields().first("Location");
+        return location != null
+                && report.history().error() == null
+                && PageRole.of("/" + location) == PageRole.INSTALLER;
     }
 
     private static boolean mayLeak(UrlReport report) {

@@ -307,7 +307,7 @@ final class NotStored {
                             .change();
             case FIRST_VISIT ->
                     Change.of("Request the page again, and the node will try to store it.");
-            case NODE_REFUSED, NO_STORE, PRIVATE, SET_COOKIE ->
+            case NODE_REFUSED, NO_STORE, PRIVATE, SET_COOKIE, FORM ->
                     Diagnosis.remedy(reason, report, lastHeaders(report));
             case TOKEN ->
                     Diagnosis.lifetime(
@@ -324,7 +324,6 @@ final class NotStored {
                             .change();
             case CSRF_TOKEN -> Change.of(UnfitPages.FOR_CSRF_TOKEN);
             case REDIRECT_LOOP -> Change.of(UnfitPages.FOR_REDIRECT_LOOP);
-            case FORM -> Change.of(Advisor.FOR_FORMS);
             case DEGRADED -> Change.of("Check Ghost's log for slow queries.");
             case NOT_REUSABLE -> withLifetime(report, status);
             case STATUS ->

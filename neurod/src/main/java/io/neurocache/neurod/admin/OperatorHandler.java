@@ -722,7 +722,8 @@ public final class OperatorHandler implements ExchangeHandler {
                 route,
                 report.history().withoutError(),
                 report.copy(),
-                report.isPersonalized());
+                report.isPersonalized(),
+                report.otherPages());
     }
 
     private AdminReply.Logs logs(Query query) throws RequestException {

@@ -6,6 +6,7 @@ import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Obstacle.Kind;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.monitoring.traffic.PageCounts;
@@ -39,9 +40,20 @@ final class PageViews {
                         .filter(each -> each.pageView() != PageView.NONE)
                         .filter(each -> each.pageView().isByPerson() == hasViews)
                         .toList();
+        Advisor informed =
+                pages.stream()
+                        .findFirst()
+                        .flatMap(each -> causes.report(each.url()))
+                        .map(advisor::knowing)
+                        .orElse(advisor);
         var groups =
-                new ArrayList<>(
-                        advisor.rank(pages, SampledRequest::obstacle, SampledRequest::weight));
+                new ArrayList<>(informed.rank(pages, PageViews::obstacle, SampledRequest::weight));
+        // An operator's own visits to the admin pages must not hide the button for all other pages.
+        if (groups.size() > 1
+                && groups.getFirst().kind() == Kind.PERSONAL_PAGE
+                && groups.get(1).advice().fix() != null) {
+            groups.removeFirst();
+        }
         var waited = pages.stream().filter(each -> each.pageView() == PageView.WAITED).toList();
         if (2 * Findings.count(waited) > Findings.count(pages)
                 && !groups.isEmpty()
@@ -57,6 +69,10 @@ final class PageViews {
                 counts.views(),
                 counts.cached(),
                 groups.isEmpty() ? null : largest(groups, Findings.count(pages), noun));
+    }
+
+    private static Obstacle obstacle(SampledRequest visit) {
+        return Advisor.onPage(Findings.path(visit.url()) + "?" + visit.query(), visit.obstacle());
     }
 
     /** Returns whether a group consists of slow, expired pages that the site could keep warm. */

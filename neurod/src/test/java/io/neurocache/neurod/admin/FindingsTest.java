@@ -521,9 +521,9 @@ class FindingsTest {
             textBlock =
                     """
                     Cache-Control: max-age=600                 | Cookie: _ga=1; banner=SECRET | 0 | the cookie banner         | pass-cookies
-                    Cache-Control: max-age=600                 | Cookie: b=SECRET; a=#        | 0 | the cookies a, b          | pass-cookies
+                    Cache-Control: max-age=600                 | Cookie: b=SECRET; a=#        | 0 | the cookies a, b          | no setting
                     Cache-Control: max-age=600                 | Cookie: id#=SECRET           | 0 | the cookie id0            | of this kind
-                    Cache-Control: max-age=600                 | Cookie: $(a) `b`=1; SECRET   | 0 | (unnamed), ??a???b?       | pass-cookies
+                    Cache-Control: max-age=600                 | Cookie: $(a) `b`=1; SECRET   | 0 | (unnamed), ??a???b?       | no setting
                     Cache-Control: max-age=600                 | X-Api-Key: SECRET            | 0 | the header x-api-key      | request-headers
                     CDN-Cache-Control: no-store                | Accept: text/html            | 0 | no-store                  | CDN-Cache-Control: max
                     Cache-Control: max-age=60                  | Accept: text/html            | 0 | (Cache-Control: max-age=60) | min-ttl
@@ -661,8 +661,8 @@ class FindingsTest {
         fields = request -> request.target().equals("/") ? FRESH : header.replace("~", "\r\n");
         start();
         repeat(6, VISITOR, "/", BROWSER, HTML);
-        repeat(3, VISITOR, "/cart", BROWSER, HTML);
-        repeat(3, VISITOR, "/checkout", BROWSER, HTML);
+        repeat(3, VISITOR, "/step1", BROWSER, HTML);
+        repeat(3, VISITOR, "/step2", BROWSER, HTML);
         assertThat(obstacle().title()).endsWith(title);
         assertThat(obstacle().text()).contains("6 of 12 page views", remedy);
         assertThat(obstacle().fixes()).isEmpty();
@@ -677,7 +677,7 @@ class FindingsTest {
         start("observe: on");
         repeat(6, VISITOR, "/", BROWSER, HTML);
         repeat(3, VISITOR, "/cart", BROWSER, HTML);
-        assertThat(obstacle().text()).contains("Another obstacle: The origin prevents caching");
+        assertThat(obstacle().text()).contains("Another obstacle: Pages such as a cart");
     }
 
     @Test

@@ -401,7 +401,8 @@ class GenericPresetTest {
             rig.get("/p" + page);
         }
         assertThat(rig.edge().pageProblems())
-                .containsExactly(new PageProblems.FormsEverywhere("*", "/subscribe"));
+                .containsExactly(
+                        new PageProblems.FormsEverywhere("*", List.of("/subscribe"), false));
 
         rig.edge().activate(site("ignore-forms: /subscribe"));
         rig.pass(Duration.ofSeconds(1));

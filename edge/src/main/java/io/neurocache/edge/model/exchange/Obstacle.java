@@ -58,6 +58,10 @@ public record Obstacle(Kind kind, String name) {
         INCOMPLETE,
         /** The node's own request got nothing that could be stored. */
         NODE_REFUSED,
+        /** The URL suggests a cart, an account or a login. Only the advice assigns this kind. */
+        PERSONAL_PAGE,
+        /** The URL is that of an application's installer. Only the advice assigns this kind. */
+        INSTALLER,
         /** The named rule turns the cache off. */
         RULE,
         OBSERVED,

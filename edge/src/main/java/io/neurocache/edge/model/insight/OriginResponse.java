@@ -3,6 +3,7 @@ package io.neurocache.edge.model.insight;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
@@ -82,6 +83,7 @@ public record OriginResponse(
 
     /**
      * Returns the headers that affect caching, with long values truncated and cookie values hidden.
+     * Of a redirect's target, only the path is kept, without any tokens.
      */
     public static Fields shown(ResponseHead head) {
         Fields fields = head.fields();
@@ -94,6 +96,12 @@ public record OriginResponse(
                         name,
                         name.equals("Set-Cookie") ? mostSensitive(fields.all(name)) : cut(value));
             }
+        }
+        String location = fields.first("Location");
+        if (location != null) {
+            // The host is left out so that the end of a long URL is less likely to be cut off.
+            String path = location.replaceFirst("^\\w+://[^/]*", "").split("[?#]", 2)[0];
+            shown.add("Location", cut(UrlText.withoutTokens(path)));
         }
         return shown.build();
     }

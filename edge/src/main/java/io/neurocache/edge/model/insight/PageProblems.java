@@ -6,7 +6,7 @@ import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -100,10 +100,12 @@ public final class PageProblems {
     /**
      * At least four of five pages have a form.
      *
-     * @param action the action that most of those pages share, which may be {@link #ESSENTIAL}, or
-     *     an empty string if there is none
+     * @param actions the actions that most of those pages share. They may include {@link
+     *     #ESSENTIAL}, and an empty string for an action that cannot be named.
+     * @param hasToken whether most of those pages set a cookie and have a CSRF token
      */
-    public record FormsEverywhere(String site, String action) implements Problem {}
+    public record FormsEverywhere(String site, List<String> actions, boolean hasToken)
+            implements Problem {}
 
     /** What the node found when it last read a page. */
     private record Page(int pathHash, List<String> actions, Session session) {
@@ -272,21 +274,28 @@ public final class PageProblems {
             site.unfit.values().stream()
                     .filter(rejection -> isRecent(rejection.nanos))
                     .forEach(rejection -> problems.add(rejection.problem));
-            List<Page> withForms =
-                    site.pages.values().stream().filter(page -> !page.actions.isEmpty()).toList();
-            if (withForms.size() >= MIN_PAGES && 5 * withForms.size() >= 4 * site.pages.size()) {
-                problems.add(new FormsEverywhere(name, sharedAction(withForms)));
+            FormsEverywhere forms = formsEverywhere(name);
+            if (forms != null) {
+                problems.add(forms);
             }
         });
         return problems;
     }
 
-    private static String sharedAction(List<Page> pages) {
+    /** Returns the forms of a site if nearly all of its pages have one, and otherwise null. */
+    public synchronized @Nullable FormsEverywhere formsEverywhere(String site) {
+        Site known = sites.get(site);
+        Collection<Page> all = known == null ? List.of() : known.pages.values();
+        List<Page> pages = all.stream().filter(page -> !page.actions.isEmpty()).toList();
+        if (pages.size() < MIN_PAGES || 5 * pages.size() < 4 * all.size()) {
+            return null;
+        }
         Map<String, Integer> counts = new TreeMap<>();
         pages.forEach(
                 page -> page.actions.forEach(action -> counts.merge(action, 1, Integer::sum)));
-        var commonest = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
-        return 2 * commonest.getValue() > pages.size() ? commonest.getKey() : "";
+        counts.values().removeIf(count -> 2 * count <= pages.size());
+        boolean hasToken = 2 * pages.stream().filter(Page::hasToken).count() > pages.size();
+        return new FormsEverywhere(site, List.copyOf(counts.keySet()), hasToken);
     }
 
     /** Forgets everything. Call this when the configuration changes, since that may be the fix. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param route the route for the sample request, or null if no route matches
  * @param copy the cached response, or null if this node has not stored it
  * @param isPersonalized whether the page was found to differ between visitors within the last hour
+ * @param otherPages what the node knows about the site's other pages
  */
 public record UrlReport(
         RequestHead request,
@@ -25,4 +26,17 @@ public record UrlReport(
         @Nullable Route route,
         KeyHistory history,
         @Nullable StoredCopy copy,
-        boolean isPersonalized) {}
+        boolean isPersonalized,
+        OtherPages otherPages) {
+
+    /**
+     * The facts about a site that the requests for a single URL do not reveal.
+     *
+     * @param isHomeCacheable whether the origin itself has given the stored home page a lifetime
+     * @param forms the forms that nearly all pages have, or null if there are no such forms
+     */
+    public record OtherPages(
+            boolean isHomeCacheable, PageProblems.@Nullable FormsEverywhere forms) {
+        public static final OtherPages UNKNOWN = new OtherPages(false, null);
+    }
+}

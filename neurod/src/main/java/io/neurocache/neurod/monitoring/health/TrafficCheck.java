@@ -179,12 +179,14 @@ final class TrafficCheck {
                                             site,
                                             page.equals("/") ? " exact=on" : "",
                                             page.isEmpty() ? "PAGE" : page));
-            case PageProblems.FormsEverywhere(String site, String action) ->
-                    Kind.FORMS_EVERYWHERE.about(
-                            site,
-                            "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
-                                    .formatted(HostMap.inWords(site)),
-                            hintForForms(site, action));
+            case PageProblems.FormsEverywhere forms -> {
+                String command = UnfitPages.commandToIgnore(forms);
+                yield Kind.FORMS_EVERYWHERE.about(
+                        forms.site(),
+                        "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
+                                .formatted(HostMap.inWords(forms.site())),
+                        (UnfitPages.forForms(forms) + " " + command).strip());
+            }
         };
     }
 
@@ -219,20 +221,6 @@ final class TrafficCheck {
         };
     }
 
-    private static String hintForForms(String site, String action) {
-        if (action.equals(PageProblems.ESSENTIAL)) {
-            return "The pages have a login form or repeat their session ID, which ignore-forms"
-                    + " cannot override. Move the login form to a page of its own, and have the"
-                    + " application keep its session only in a cookie.";
-        }
-        return "If the form needs a session, move it to a page of its own. Otherwise, run: neuroctl site set '%s' %s"
-                .formatted(
-                        site,
-                        action.isEmpty()
-                                ? "'ignore-forms=/**' --path PAGES"
-                                : "ignore-forms+=" + action);
-    }
-
     private static Finding tooManyCookies(String site) {
         return Kind.TOO_MANY_COOKIES.about(
                 site,
@@ -241,7 +229,7 @@ final class TrafficCheck {
                 "Run neuroctl site cookies to see the names. Add a pattern for similar names to the"
                         + " site's login-cookies, and then run neuroctl site cookies --clear '"
                         + site
-                        + "'. Alternatively, list all cookies that matter in pass-cookies.");
+                        + "'.");
     }
 
     /** Describes a site's personalized pages. */

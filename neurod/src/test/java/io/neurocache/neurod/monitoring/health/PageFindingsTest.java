@@ -29,8 +29,9 @@ class PageFindingsTest {
     @Test
     void onlyAnActionThatIsSafeToIgnoreIsPutIntoACommand() {
         assertThat(hintIfEveryPageHas("/news")).endsWith("'example.com' ignore-forms+=/news");
-        assertThat(hintIfEveryPageHas("/$(reboot)")).endsWith("--path PAGES");
+        assertThat(hintIfEveryPageHas("/$(reboot)")).doesNotContain("neuroctl", "reboot");
         assertThat(hintIfEveryPageHas(PageProblems.ESSENTIAL)).doesNotContain("neuroctl");
+        assertThat(hintIfEveryPageHas("/basket")).startsWith("No setting can");
     }
 
     @Test
