@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class OriginSampler implements CallWrapper {
     private final OriginSample.Selector selector;
 
-    /** Creates a sampler for the responses that are fetched from an origin for the cache. */
+    /** Creates a sampler for the origins' responses to requests that may be cached. */
     public OriginSampler(OriginSample.Selector selector) {
         this.selector = selector;
     }
@@ -32,8 +32,22 @@ public final class OriginSampler implements CallWrapper {
             Request request,
             OriginListener listener,
             BiFunction<RequestHead, OriginListener, OriginCall> send) {
-        boolean isSampled = request.isForCache() && !Slice.isKey(request.key());
-        return send.apply(request.head(), isSampled ? new Copier(request, listener) : listener);
+        return send.apply(
+                request.head(), isSampled(request) ? new Copier(request, listener) : listener);
+    }
+
+    /**
+     * A page that was not cacheable keeps passing through. Without samples of such requests, an
+     * application that has just been installed would not be recognized from its home page.
+     */
+    private static boolean isSampled(Request request) {
+        Route route = request.caller().route();
+        boolean mayBeNewApplication =
+                route != null
+                        && route.isCached()
+                        && !route.hasApplicationPreset()
+                        && request.isPlainRead();
+        return (request.isForCache() || mayBeNewApplication) && !Slice.isKey(request.key());
     }
 
     /** Copies the start of one response. An instance is confined to the call's event loop. */

@@ -135,6 +135,24 @@ class RecognitionTest {
     }
 
     @Test
+    void aWordPressIsRecognizedFromItsHomePageOnceItIsInstalled() throws Exception {
+        serve("/", 302, "", "Location: /wp-admin/install.php");
+        recognizer.checkAll();
+        visitHome();
+        assertThat(decisions).isEmpty();
+
+        serve("/", 200, "", WORDPRESS);
+        visitHome();
+        assertThat(decisions).containsExactly(Optional.of(Preset.WORDPRESS));
+    }
+
+    private void visitHome() throws Exception {
+        edge.ask("GET", HOST, "/");
+        nanos += Duration.ofSeconds(2).toNanos();
+        stepIfRequested();
+    }
+
+    @Test
     void anObservedSiteIsRecognizedBeforeItsFirstVisit() throws Exception {
         serve("*", 200, "", WORDPRESS);
         configure("observe: on");
