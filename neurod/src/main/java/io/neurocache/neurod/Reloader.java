@@ -2,7 +2,6 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.function.Predicate;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.model.config.Listener;
@@ -29,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -586,8 +586,8 @@ final class Reloader {
     }
 
     /**
-     * Returns whether the node must be restarted before it can serve HTTPS. An order would fail until
-     * then, and its retry would delay the certificate after the restart.
+     * Returns whether the node must be restarted before it can serve HTTPS. An order would fail
+     * until then, and its retry would delay the certificate after the restart.
      */
     private boolean awaitsHttpsListener(Origins next) {
         Predicate<Listener> isHttps = each -> each.scheme() == Listener.Scheme.HTTPS;

@@ -2,10 +2,6 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.jspecify.annotations.Nullable;
-import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.config.Site;
-import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
@@ -13,8 +9,11 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.Fences;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -45,6 +44,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /admin/config}, which reads and replaces the origins.yaml that all nodes share. The

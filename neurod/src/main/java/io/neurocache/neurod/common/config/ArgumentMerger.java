@@ -292,7 +292,9 @@ final class ArgumentMerger {
                     value(root, ACME).filter(acme -> !settingsOf(acme).isEmpty()).orElse(root);
             file =
                     file.withValue(
-                            details, details.equals(root) ? ACME : "email", arguments.source(named));
+                            details,
+                            details.equals(root) ? ACME : "email",
+                            arguments.source(named));
         } else if (!hasOtherSites
                 && !previous.hosts().isEmpty()
                 && value(root, ACME).isPresent()

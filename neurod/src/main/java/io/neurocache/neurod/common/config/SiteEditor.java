@@ -72,8 +72,9 @@ public record SiteEditor(String text) {
     }
 
     /**
-     * Allows only this machine on the default site, unless it has an {@code allow} list already. All
-     * sites share the listeners, so it would otherwise become public through those of other sites.
+     * Allows only this machine on the default site, unless it has an {@code allow} list already.
+     * All sites share the listeners, so it would otherwise become public through those of other
+     * sites.
      */
     SiteEditor withLocalDefaultSite() {
         if (!hasOwnSite(HostMap.ANY) || has(settings(HostMap.ANY), "allow")) {
