@@ -213,6 +213,9 @@ public record Greeting(
         if (response.status() / 100 != 3) {
             return "The origin responded with status " + response.status() + ".";
         }
+        if (Diagnosis.redirectsToInstaller(report)) {
+            return Advisor.INSTALLING.title() + ". " + Advisor.INSTALLING.inWords();
+        }
         String advice = Advisor.forUrl(report).preset().map(Preset::advice).orElse("");
         boolean needsAdvice =
                 !advice.isEmpty() && Tokens.has(response.fields(), "Cache-Control", "private");

@@ -46,6 +46,23 @@ class GreetingTest {
         }
     }
 
+    @Test
+    void aRedirectToAnInstallerAsksToFinishTheInstallation() throws Exception {
+        String redirect =
+                FakeOrigin.lines(
+                        "HTTP/1.1 302 Found",
+                        "Location: /wp-admin/install.php",
+                        "Content-Length: 0",
+                        "",
+                        "");
+        try (var origin = FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.send(redirect)));
+                var rig = VirtualEdge.start(folder, origin)) {
+            rig.get("/");
+
+            assertThat(home(rig)).contains("Finish the installation");
+        }
+    }
+
     private static String home(VirtualEdge rig) {
         var request = new RequestHead("GET", "http", "", "/", Fields.EMPTY);
         UrlReport report = rig.edge().explain("http://127.0.0.1:8080/", request);
