@@ -176,6 +176,30 @@ class JoinSlowIT {
     }
 
     @Test
+    void newArgumentsDoNotChangeTheConfigurationOfACluster() throws Exception {
+        String raft = "--raft-listen=0.0.0.0:" + FreePorts.next();
+        String edge = "--edge-listen=0.0.0.0:" + FreePorts.next();
+        NeurodProcess a =
+                launch("a", "localhost:1", "--listen=127.0.0.1:0", "--log-level=info", raft, edge);
+        NeurodProcess b = host("b");
+        nodes.forEach(NeurodProcess::awaitReady);
+        neuroctl(a, 0, "site", "set", "ttl=1h");
+        String line = neuroctl(a, 0, "invite", "--quiet", "--address", "127.0.0.1").strip();
+        neuroctl(b, 0, "join", line.substring(line.lastIndexOf(' ') + 1));
+        a.stop();
+
+        NeurodProcess restarted =
+                launch("a", "localhost:2", "--listen=127.0.0.1:0", "--log-level=info", raft, edge);
+        restarted.awaitReady();
+        restarted.await(() -> restarted.log().contains("using version"), "it has caught up");
+
+        assertThat(neuroctl(restarted, 0, "config", "view")).contains("localhost:1", "ttl: 1h");
+        restarted.await(
+                () -> restarted.log().contains("ignoring the sites on the command line"),
+                "the warning");
+    }
+
+    @Test
     void aConfigurationIsNotConfirmedWhileARemovedNodeMayBeServing() throws Exception {
         NeurodProcess a = host("a");
         NeurodProcess b = host("b");

@@ -4,6 +4,7 @@ import static io.neurocache.neurod.common.config.SiteEditor.items;
 import static io.neurocache.neurod.common.config.SiteEditor.scalars;
 import static io.neurocache.neurod.common.config.SiteEditor.settingsOf;
 import static io.neurocache.neurod.common.config.SiteEditor.value;
+import static java.util.function.Predicate.not;
 
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.address.Directory;
@@ -13,13 +14,12 @@ import io.neurocache.edge.model.config.RouteKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,9 +33,10 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  * <ul>
  *   <li>The arguments set the origins and options that they name, and an option that they no longer
  *       name is removed. Everything else stays, including other sites.
- *   <li>The site of the previous arguments takes the new host name if it has the same origin, or if
- *       it goes public or stops being public. It then also keeps the options that describe its
- *       application.
+ *   <li>Going public gives the default site a host name, and the way back takes it away. Any other
+ *       new host starts as a copy of the site with the same origin, so that no name of an
+ *       application lacks its access rules.
+ *   <li>No site becomes public unless the arguments ask for that.
  *   <li>A site with a new origin loses its preset and the settings that widen sharing, because they
  *       could leak the pages of another application.
  * </ul>
@@ -47,13 +48,15 @@ final class ArgumentMerger {
     private static final String ROUTES = "routes";
     private static final String PRESET = "preset";
     private static final String ACME = "acme";
+    private static final String REQUEST_HEADERS = RouteKey.REQUEST_HEADERS.name();
+    private static final String OMITTED = "because the command no longer has that option";
 
     /** The options that stay when a site only changes its name. */
     private static final Set<String> OF_APPLICATION =
             Set.of(PRESET, RouteKey.DEFAULT_TTL.name(), RouteKey.NOT_FOUND.name());
 
     /** The settings with which more responses are stored, or reach more visitors. */
-    private static final Set<String> WIDENING =
+    static final Set<String> WIDENING =
             names(
                     Stream.of(
                             RouteKey.CACHE,
@@ -80,7 +83,7 @@ final class ArgumentMerger {
     private static final String RESTRICTING = "(?i)off|no|false|0+(ms|[smhd])?|safe|refuse";
 
     /** The settings that are valid only for one particular origin. */
-    private static final Set<String> OF_ORIGIN =
+    static final Set<String> OF_ORIGIN =
             names(
                     RouteKey.all().stream()
                             .filter(key ->
@@ -124,51 +127,79 @@ final class ArgumentMerger {
      * @throws IllegalArgumentException if the saved configuration cannot be edited
      */
     Merged merge() {
-        var listeners = new ListenerMerger(file, previous, arguments);
-        List<String> hostsBefore = file.hosts();
-        Map<String, String> formerHosts = formerHosts();
-        for (String host : arguments.hosts()) {
-            String former = formerHosts.getOrDefault(host, host);
-            if (hostsBefore.contains(former)) {
-                file = file.expanded(former).renamed(former, host);
-                dropOutdatedSettings(host, former);
-            } else {
-                file = file.withSite(host, "localhost:80").expanded(host);
-            }
+        SiteEditor saved = file;
+        String successor = renameSite();
+        List<String> existing = file.hosts();
+        for (String host : arguments.hosts().stream().filter(existing::contains).toList()) {
+            file = file.expanded(host);
+            dropOutdatedSettings(host, host.equals(successor) ? renamedHost(successor) : host);
             setNamedSettings(host);
         }
-        boolean hasOtherSites = !arguments.hosts().containsAll(file.hosts());
-        file = hasOtherSites ? listeners.besideOtherSites(file) : listeners.alone(file);
-        if (!hostsBefore.contains(HostMap.ANY) && listeners.exposesLocalSite(file)) {
-            file = file.withLocalDefaultSite();
+        for (String host : arguments.hosts().stream().filter(not(existing::contains)).toList()) {
+            addSite(host);
+            setNamedSettings(host);
         }
-        mergeAcme(hasOtherSites);
+        file = new ListenerMerger(saved, previous, arguments).merge(file, dropped::add);
+        keepLocalSitesLocal(saved);
+        mergeAcme();
         return new Merged(file.text(), List.copyOf(dropped));
     }
 
-    /** Maps each new host to the host of the previous arguments whose site it continues. */
-    private Map<String, String> formerHosts() {
-        List<String> unnamed = new ArrayList<>(previous.hosts());
-        unnamed.removeAll(arguments.hosts());
-        unnamed.removeIf(host -> !file.hasOwnSite(host));
-        List<BiPredicate<String, String>> rules =
-                List.of(
-                        this::hasSameOrigin,
-                        (_, former) -> former.equals(HostMap.ANY),
-                        (host, _) -> host.equals(HostMap.ANY) && previous.hosts().size() == 1);
-        Map<String, String> formerHosts = new LinkedHashMap<>();
-        for (BiPredicate<String, String> continues : rules) {
-            for (String host : arguments.hosts()) {
-                if (!file.hosts().contains(host) && !formerHosts.containsKey(host)) {
-                    unnamed.stream()
-                            .filter(former -> continues.test(host, former))
-                            .findFirst()
-                            .ifPresent(former -> formerHosts.put(host, former));
-                    unnamed.removeAll(formerHosts.values());
-                }
+    /**
+     * Renames the site that goes public or stops being public, and returns its new host. The result
+     * is empty if there is no such site.
+     */
+    private String renameSite() {
+        List<String> added =
+                arguments.hosts().stream().filter(not(file.hosts()::contains)).toList();
+        if (added.isEmpty() || previous.hosts().isEmpty()) {
+            return "";
+        }
+        String former = renamedHost(added.contains(HostMap.ANY) ? HostMap.ANY : added.getFirst());
+        if (!previous.hosts().contains(former)
+                || arguments.hosts().contains(former)
+                || !file.hasOwnSite(former)) {
+            return "";
+        }
+        Optional<String> alike =
+                added.stream().filter(each -> hasSameOrigin(each, former)).findFirst();
+        if (former.equals(HostMap.ANY)) {
+            String host = alike.orElse(added.getFirst());
+            file = file.renamed(former, host);
+            return host;
+        }
+        // Beside other sites, a public site with another origin is one of those other sites.
+        if (previous.hosts().size() > 1
+                || (file.hosts().size() > 1 && !hasSameOrigin(HostMap.ANY, former))) {
+            return "";
+        }
+        file = file.renamed(former, HostMap.ANY);
+        dropped.add("The host name " + former + ", because the command no longer has it.");
+        return HostMap.ANY;
+    }
+
+    /** Returns the host of the previous arguments that may be renamed to the given one. */
+    private String renamedHost(String newHost) {
+        return newHost.equals(HostMap.ANY) ? previous.hosts().getFirst() : HostMap.ANY;
+    }
+
+    private void addSite(String host) {
+        String alike =
+                file.hosts().stream()
+                        .filter(each -> hasSameOrigin(host, each))
+                        .findFirst()
+                        .orElse(null);
+        if (alike == null) {
+            file = file.withSite(host, "localhost:80").expanded(host);
+            return;
+        }
+        file = file.expanded(alike).copied(alike, host);
+        // These settings belong to the other host, not to the application.
+        for (String key : List.of("cert", "key", "http")) {
+            if (value(file.settings(host), key).isPresent()) {
+                file = file.withoutKey(file.settings(host), key);
             }
         }
-        return formerHosts;
     }
 
     /** Adding or removing one of several servers does not change the application. */
@@ -215,12 +246,15 @@ final class ArgumentMerger {
                 file = file.withoutKey(site, key);
             }
         }
-        note(host, omitted, "because the command no longer has that option");
+        note(host, omitted, OMITTED);
     }
 
     /** Removes the settings that were meant for the old origin, and returns their names. */
     private List<String> dropForNewOrigin(String host, Predicate<String> isNamed) {
         Set<String> labels = new LinkedHashSet<>();
+        while (dropCredentialHeader(host)) {
+            labels.add("credentials in " + REQUEST_HEADERS);
+        }
         boolean isDirectory = Directory.isPath(origins(arguments, host).getFirst());
         // Routes come first, because a directory's site may keep settings that its routes inherit.
         for (int index = items(file.settings(host), ROUTES).size() - 1; index >= 0; index--) {
@@ -247,11 +281,36 @@ final class ArgumentMerger {
         return List.copyOf(labels).reversed();
     }
 
+    /**
+     * Removes one entry of {@code request-headers} that hides the visitors' credentials or supplies
+     * those for the old origin, and returns whether there was one. Other entries may protect the
+     * application, so they stay.
+     */
+    private boolean dropCredentialHeader(String host) {
+        Node site = file.settings(host);
+        Stream<Node> routes =
+                items(site, ROUTES).stream().filter(each -> value(each, ORIGIN).isEmpty());
+        for (Node owner : Stream.concat(Stream.of(site), routes).toList()) {
+            Node headers = value(owner, REQUEST_HEADERS).orElse(null);
+            List<String> names = headers == null ? List.of() : SiteEditor.keysOf(headers);
+            for (String name : names) {
+                if (name.matches("(?i)cookie|authorization")) {
+                    file =
+                            names.size() == 1
+                                    ? file.without(site, owner, REQUEST_HEADERS)
+                                    : file.withoutKey(Objects.requireNonNull(headers), name);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     private static boolean isOutdated(Node owner, String key) {
         List<String> values = values(owner, key);
         return switch (key) {
             case PRESET -> !values.equals(List.of("none"));
-            case "s3-credentials" -> true;
+            case "s3-credentials", "check-hits" -> true;
             case "lift" ->
                     values.contains(RouteKey.KEY_HEADERS.name())
                             || !Collections.disjoint(values, WIDENING);
@@ -271,6 +330,11 @@ final class ArgumentMerger {
 
     private void setNamedSettings(String host) {
         Node named = arguments.settings(host);
+        if (value(file.settings(host), "weights").isPresent()
+                && !origins(file, host).equals(origins(arguments, host))) {
+            file = file.withoutKey(file.settings(host), "weights");
+            note(host, List.of("weights"), "because the servers have changed");
+        }
         for (String key : settingsOf(named)) {
             if (key.equals(RouteKey.DEFAULT_TTL.name())
                     && value(file.settings(host), "ttl").orElse(null) instanceof ScalarNode) {
@@ -284,7 +348,27 @@ final class ArgumentMerger {
         }
     }
 
-    private void mergeAcme(boolean hasOtherSites) {
+    /**
+     * Restricts the sites that would become public only because all sites share the listeners, and
+     * lifts that restriction from a site that the arguments publish.
+     */
+    private void keepLocalSitesLocal(SiteEditor saved) {
+        boolean isPublic = !ListenerMerger.areLocal(file);
+        for (String host : file.hosts()) {
+            boolean isNamed = arguments.hosts().contains(host);
+            boolean wasPublic =
+                    !ListenerMerger.areLocal(saved)
+                            && saved.hosts().contains(host)
+                            && !Collections.disjoint(origins(saved, host), origins(file, host));
+            if (isNamed && !ListenerMerger.areLocal(arguments)) {
+                file = file.withoutLocalRestriction(host);
+            } else if (isPublic && !wasPublic && (isNamed || ListenerMerger.areLocal(saved))) {
+                file = file.withLocalRestriction(host);
+            }
+        }
+    }
+
+    private void mergeAcme() {
         Node named = value(arguments.root(), ACME).orElse(null);
         Node root = file.root();
         if (named != null) {
@@ -295,11 +379,11 @@ final class ArgumentMerger {
                             details,
                             details.equals(root) ? ACME : "email",
                             arguments.source(named));
-        } else if (!hasOtherSites
-                && !previous.hosts().isEmpty()
+        } else if (!previous.hosts().isEmpty()
                 && value(root, ACME).isPresent()
                 && values(root, ACME).equals(values(previous.root(), ACME))) {
             file = file.withoutKey(root, ACME);
+            dropped.add(ACME + ", " + OMITTED + ".");
         }
     }
 
@@ -316,6 +400,7 @@ final class ArgumentMerger {
             Node given = named.settings(host);
             List<String> labels =
                     settingsOf(site).stream()
+                            .filter(key -> !(key.equals("allow") && file.hasLocalRestriction(host)))
                             .filter(key ->
                                     key.equals(ORIGIN)
                                             ? !origins(file, host).equals(origins(named, host))
@@ -326,7 +411,7 @@ final class ArgumentMerger {
                 sentences.add(
                         list(labels)
                                 + ofSite(file, host)
-                                + ". To remove a setting, run neuroctl site set --unset KEY.");
+                                + ". Run neuroctl config view to see them.");
             }
         }
         List<String> others = new ArrayList<>(file.hosts());
@@ -336,6 +421,13 @@ final class ArgumentMerger {
                     list(others)
                             + ", which the command does not name. To remove a site, run neuroctl"
                             + " site remove NAME.");
+        }
+        for (String host : file.hosts().stream().filter(file::hasLocalRestriction).toList()) {
+            sentences.add(
+                    "%s allows only this machine. To publish it, run neuroctl site set %s --unset allow."
+                            .formatted(
+                                    host.equals(HostMap.ANY) ? "The default site" : host,
+                                    host.startsWith(HostMap.ANY) ? "'" + host + "'" : host));
         }
         return sentences;
     }

@@ -6,19 +6,19 @@ import static io.neurocache.neurod.common.config.SiteEditor.settingsOf;
 import static io.neurocache.neurod.common.config.SiteEditor.value;
 import static java.util.stream.Collectors.joining;
 
-import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Units;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.yaml.snakeyaml.nodes.Node;
 
 /**
  * Chooses the listeners for an {@link ArgumentMerger}. The listeners of the new arguments replace
- * those of the previous ones. A listener stays if the operator has configured it, or if other sites
- * may depend on it.
+ * those of the previous ones. A listener stays if it has come from elsewhere, such as the
+ * dashboard.
  */
 final class ListenerMerger {
     private static final String LISTEN = "listen";
@@ -36,7 +36,7 @@ final class ListenerMerger {
     private final List<Entry> saved;
     private final List<Entry> previous;
     private final List<Entry> named;
-    private final boolean namesDefaultSite;
+    private final List<String> namedHosts;
 
     /**
      * One listener.
@@ -54,18 +54,13 @@ final class ListenerMerger {
         boolean clashesWith(Entry other) {
             return address.port() != 0 && address.port() == other.address.port();
         }
-
-        boolean servesSameClientsAs(Entry other) {
-            return scheme.equals(other.scheme)
-                    && address.isLoopback() == other.address.isLoopback();
-        }
     }
 
     ListenerMerger(SiteEditor saved, SiteEditor previous, SiteEditor arguments) {
         this.saved = listeners(saved);
         this.previous = listeners(previous);
         this.named = listeners(arguments);
-        this.namesDefaultSite = arguments.hosts().contains(HostMap.ANY);
+        this.namedHosts = arguments.hosts();
     }
 
     private static List<Entry> listeners(SiteEditor file) {
@@ -93,23 +88,20 @@ final class ListenerMerger {
         return quoted.size() == 1 ? quoted.getFirst() : quoted.toString();
     }
 
-    /** Sets the listeners in a file that has only the sites that the arguments name. */
-    SiteEditor alone(SiteEditor file) {
-        return merge(file, this::isOperators);
-    }
-
-    /** Sets the listeners in a file that also has other sites, which must stay reachable. */
-    SiteEditor besideOtherSites(SiteEditor file) {
-        return merge(
-                file,
-                old -> isOperators(old) || named.stream().noneMatch(old::servesSameClientsAs));
-    }
-
     private boolean isOperators(Entry listener) {
         return listener.isListed && !listener.isAmong(previous);
     }
 
-    private SiteEditor merge(SiteEditor file, Predicate<Entry> stays) {
+    /**
+     * Sets the listeners in a file whose sites have been merged.
+     *
+     * @param dropped receives a sentence if other sites lose their public listeners
+     */
+    SiteEditor merge(SiteEditor file, Consumer<String> dropped) {
+        boolean hasOtherSites = !namedHosts.containsAll(file.hosts());
+        // Ports 80 and 443 may be open by default, for sites that no command line has named.
+        Predicate<Entry> stays =
+                old -> isOperators(old) || (hasOtherSites && !old.isAmong(previous));
         // Without --listen, a public site uses the operator's own ports instead of 80 and 443.
         boolean hasOwnPorts =
                 named.equals(DEFAULTS)
@@ -120,7 +112,12 @@ final class ListenerMerger {
         merged.removeIf(old ->
                 !old.isAmong(named)
                         && (!stays.test(old) || wanted.stream().anyMatch(old::clashesWith)));
-        wanted.stream().filter(each -> !each.isAmong(saved)).forEach(merged::add);
+        // The first listener provides the URL that the node prints.
+        merged.addAll(0, wanted.stream().filter(each -> !each.isAmong(saved)).toList());
+        if (hasOtherSites && areLocal(merged) && !areLocal(saved)) {
+            dropped.accept(
+                    "The public ports of all sites, because the command no longer opens them.");
+        }
         if (merged.equals(saved)) {
             return file;
         }
@@ -132,18 +129,12 @@ final class ListenerMerger {
                 file.root(), LISTEN, merged.stream().map(Entry::text).toList().toString());
     }
 
-    /**
-     * Returns whether the arguments ask for a default site on loopback, but the given file also
-     * listens on other addresses.
-     */
-    boolean exposesLocalSite(SiteEditor file) {
-        return namesDefaultSite
-                && named.stream().allMatch(each -> each.address.isLoopback())
-                && !areLocal(file);
-    }
-
     /** Returns whether all of a file's listeners are on loopback. */
     static boolean areLocal(SiteEditor file) {
-        return listeners(file).stream().allMatch(each -> each.address.isLoopback());
+        return areLocal(listeners(file));
+    }
+
+    private static boolean areLocal(List<Entry> listeners) {
+        return listeners.stream().allMatch(each -> each.address.isLoopback());
     }
 }

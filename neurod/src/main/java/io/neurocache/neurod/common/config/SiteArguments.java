@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -95,11 +96,18 @@ public record SiteArguments(
             throws IOException {
         String paths =
                 files.arguments().stream()
-                        .filter(path ->
-                                configurations.stream().anyMatch(each -> each.contains(path)))
+                        .filter(path -> configurations.stream().anyMatch(each -> names(each, path)))
                         .sorted()
                         .collect(Collectors.joining("\n"));
         AtomicFiles.writeSecret(dataDirectory.resolve(PATHS_FILE), paths.getBytes(UTF_8));
         AtomicFiles.writeSecret(dataDirectory.resolve(TEXT_FILE), text.getBytes(UTF_8));
+    }
+
+    /** Returns whether a path is a whole value, as opposed to the parent of another path. */
+    private static boolean names(String configuration, String path) {
+        return Pattern.compile(
+                        "(?m)[\\s\"':\\[]" + Pattern.quote(path) + "/?([\"',\\]]|\\s*([}#]|$))")
+                .matcher(configuration)
+                .find();
     }
 }

@@ -33,6 +33,14 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 public record SiteEditor(String text) {
     private static final String SITES = "sites";
     private static final String ROUTES = "routes";
+    private static final String ALLOW = "allow";
+
+    /**
+     * The {@code allow} list that keeps a site local. Its unusual spelling of ::1 tells it from a
+     * list that an operator has written, which must never be removed automatically.
+     */
+    private static final List<String> LOCAL_CLIENTS = List.of("127.0.0.0/8", "0::0:1");
+
     private static final Pattern SETTING = Pattern.compile("([a-z][a-z0-9-]*)(\\+?)=(.*)");
 
     /**
@@ -43,6 +51,9 @@ public record SiteEditor(String text) {
 
     /** Adds a site, written in the same YAML style as the existing sites. */
     public SiteEditor add(String host, String origin) {
+        Check.argument(
+                !hosts().contains(host.toLowerCase(Locale.ROOT)),
+                "there is a site for " + host + " already; change that site instead");
         SiteEditor added = withSite(host, origin);
         // A redirect to HTTPS would lead nowhere.
         return added.plainListeners().isPresent()
@@ -68,19 +79,30 @@ public record SiteEditor(String text) {
      */
     public SiteEditor withHttps() {
         boolean isLocal = plainListeners().isPresent() && ListenerMerger.areLocal(this);
-        return (isLocal ? withLocalDefaultSite() : this).withPublicPorts();
+        return (isLocal && hasOwnSite(HostMap.ANY) ? withLocalRestriction(HostMap.ANY) : this)
+                .withPublicPorts();
     }
 
     /**
-     * Allows only this machine on the default site, unless it has an {@code allow} list already.
-     * All sites share the listeners, so it would otherwise become public through those of other
-     * sites.
+     * Allows only this machine on a site, unless it has an {@code allow} list already. All sites
+     * share the listeners, so it would otherwise become public through those of other sites.
      */
-    SiteEditor withLocalDefaultSite() {
-        if (!hasOwnSite(HostMap.ANY) || has(settings(HostMap.ANY), "allow")) {
-            return this;
-        }
-        return setAll(HostMap.ANY, List.of(), List.of("allow=127.0.0.0/8", "allow+=::1"));
+    SiteEditor withLocalRestriction(String host) {
+        SiteEditor file = expanded(host);
+        String clients = LOCAL_CLIENTS.stream().map(SiteEditor::quoted).toList().toString();
+        return has(settings(host), ALLOW)
+                ? this
+                : file.withValue(file.settings(host), ALLOW, clients);
+    }
+
+    boolean hasLocalRestriction(String host) {
+        return value(settings(host), ALLOW)
+                .filter(list -> scalars(list).equals(LOCAL_CLIENTS))
+                .isPresent();
+    }
+
+    SiteEditor withoutLocalRestriction(String host) {
+        return hasLocalRestriction(host) ? withoutKey(settings(host), ALLOW) : this;
     }
 
     private SiteEditor withPublicPorts() {
@@ -266,7 +288,7 @@ public record SiteEditor(String text) {
     }
 
     /** Removes an item from the list under a key, and the key together with its last item. */
-    SiteEditor withoutItem(Node mapping, String key, Node item) {
+    private SiteEditor withoutItem(Node mapping, String key, Node item) {
         SequenceNode list = (SequenceNode) value(mapping, key).orElseThrow();
         return list.getValue().size() == 1 ? withoutKey(mapping, key) : cut(list, item, item);
     }
@@ -285,12 +307,16 @@ public record SiteEditor(String text) {
 
     /** Returns the keys of a site or route, except those that select its requests. */
     static List<String> settingsOf(Node owner) {
-        List<NodeTuple> entries = owner instanceof MappingNode map ? map.getValue() : List.of();
-        return entries.stream()
-                .flatMap(entry -> scalars(entry.getKeyNode()).stream())
+        return keysOf(owner).stream()
                 .filter(key -> !List.of("hosts", "path", "exact").contains(key))
                 .filter(key -> !RuleReader.CONDITION_KEYS.contains(key))
                 .toList();
+    }
+
+    /** Returns the keys of a mapping, or an empty list for any other YAML node. */
+    static List<String> keysOf(Node mapping) {
+        List<NodeTuple> entries = mapping instanceof MappingNode map ? map.getValue() : List.of();
+        return entries.stream().flatMap(entry -> scalars(entry.getKeyNode()).stream()).toList();
     }
 
     /** Returns the items of the list under a key, or an empty list if there is none. */
@@ -338,8 +364,8 @@ public record SiteEditor(String text) {
 
     /** Returns the hosts of all sites, in lower case. */
     List<String> hosts() {
-        return Stream.ofNullable(text.isBlank() ? null : parse())
-                .flatMap(root -> sites(root).stream())
+        Node root = text.isBlank() ? null : parse();
+        return (root == null ? Stream.<NodeTuple>empty() : sites(root).stream())
                 .flatMap(site -> scalars(site.getKeyNode()).stream())
                 .map(host -> host.toLowerCase(Locale.ROOT))
                 .toList();
@@ -368,6 +394,26 @@ public record SiteEditor(String text) {
         return host.equals(newHost)
                 ? this
                 : replace(index(only.getStartMark()), end(only), quoted(newHost));
+    }
+
+    /** Adds a site for a new host, with the settings of a site that has been {@link #expanded}. */
+    SiteEditor copied(String host, String newHost) {
+        NodeTuple site = site(host);
+        Node settings = site.getValueNode();
+        CollectionNode<?> sites = (CollectionNode<?>) value(root(), SITES).orElseThrow();
+        if (sites instanceof MappingNode) {
+            return insert(
+                    sites, quoted(newHost) + text.substring(end(site.getKeyNode()), end(settings)));
+        }
+        NodeTuple hosts = entry(settings, "hosts").orElseThrow();
+        String copy =
+                text.substring(index(settings.getStartMark()), end(hosts.getKeyNode()))
+                        + ": "
+                        + quoted(newHost)
+                        + text.substring(end(hosts.getValueNode()), end(settings));
+        return isFlow(sites)
+                ? insert(sites, copy)
+                : insertBelow(sites, indent(sites, 0) + "-" + indent(settings, 0) + copy);
     }
 
     /** Sets a key in a mapping to a value that is written in YAML's flow style. */

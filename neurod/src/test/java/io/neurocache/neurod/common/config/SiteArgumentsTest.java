@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.RouteKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,12 +148,15 @@ class SiteArgumentsTest {
                     preset: generic
                     pass-cookies: [login]
                     ignore-query: [id]
+                    check-hits: off
+                    request-headers: { Cookie: "", X-Admin: "", Authorization: "Bearer old" }
                     # Only the office may look.
                     allow: 192.0.2.0/24
                     routes:
                       - ttl: { 404: 1m }
                         path: /old/**
                       - { path: /feed, ignore-cache-control: on, ttl: 1s, rate-limit: 9/s }
+                      - { path: /all, request-headers: { cookie: "" } }
                       - { path: /live, ttl: 0s }
                       - { path: /shop/open, lift: cache }
                       - { path: /shop/**, cache: off }
@@ -163,10 +167,44 @@ class SiteArgumentsTest {
 
         assertThat(active)
                 .doesNotContain("generic", "pass-cookies", "ignore-", "/old", "1s", "lift", "-tls")
+                .doesNotContain("check-hits", "ookie", "Bearer", "/all")
+                .contains("request-headers: { X-Admin: \"\" }")
                 .contains("# Only the office", "allow:", "{ path: /feed, rate-limit: 9/s }")
                 .contains("ttl: 0s", "cache: off", "default-ttl: 1d");
         assertThat(settings.arguments().dropped().getFirst())
                 .contains("preset=generic", "ttl in routes", "because the origin has changed");
+    }
+
+    /** Whoever adds a setting has to decide whether another application may inherit it. */
+    @Test
+    void everySettingIsKnownToStayOrToGo() {
+        String staying =
+                """
+                origin redirect respond rewrite preserve-host map-urls follow-redirects health
+                health-host balance max-requests shield http2 connect-timeout response-timeout
+                restart-timeout allow deny rate-limit basic-auth forward-auth signed-urls max-upload
+                buffer-upload purge-from purge-after purge-on-build max-ttl key-headers compress
+                stale-if-error show-maintenance when-partitioned stale-when-partitioned observe
+                headers error-page intercept-errors name
+                """;
+        List<String> withOwnRule = List.of("lift", "check-hits", "request-headers");
+
+        assertThat(RouteKey.all().stream().map(RouteKey::name))
+                .filteredOn(name ->
+                        !ArgumentMerger.WIDENING.contains(name)
+                                && !ArgumentMerger.OF_ORIGIN.contains(name)
+                                && !withOwnRule.contains(name))
+                .containsExactlyInAnyOrder(staying.split("\\s+"));
+    }
+
+    @Test
+    void leavingThePublicIsReported() throws Exception {
+        start(PUBLIC);
+
+        assertThat(start(LOCAL).arguments().dropped())
+                .containsExactly(
+                        "The host name shop.example, because the command no longer has it.",
+                        "acme, because the command no longer has that option.");
     }
 
     @Test
@@ -213,9 +251,102 @@ class SiteArgumentsTest {
         Settings settings = start(LOCAL);
 
         assertThat(listeners(settings))
-                .containsExactly("0.0.0.0:80", "0.0.0.0:443", "127.0.0.1:8088");
+                .containsExactly("127.0.0.1:8088", "0.0.0.0:80", "0.0.0.0:443");
         assertThat(settings.origins().acme()).isNotNull();
-        assertThat(active).containsOnlyOnce("allow: [127.0.0.0/8, \"::1\"]");
+        assertThat(active).containsOnlyOnce("allow:");
+        assertThat(isOpenToStrangers(settings, "localhost")).isFalse();
+        assertThat(settings.arguments().keptIn(active).getLast())
+                .startsWith("The default site allows only this machine.");
+
+        Settings published = start(PUBLIC);
+        assertThat(isOpenToStrangers(published, "shop.example")).isTrue();
+        assertThat(isOpenToStrangers(published, "a.example")).isTrue();
+    }
+
+    private static boolean isOpenToStrangers(Settings settings, String host) {
+        return settings.origins().routes().sites().find(host).rules().stream()
+                .noneMatch(rule -> rule.has(RouteKey.ALLOW));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sites: { '*': { origin: 'localhost:3000', routes: [{ path: a, allow: '::1' }] } }",
+                "sites:\n  '*':\n    origin: localhost:3000\n    allow:\n      - '::1'\n",
+                "sites: [{ hosts: [a.example, b.example], origin: 'localhost:3000', allow: '::1'"
+                        + " }]",
+                "sites:\n"
+                        + "-   origin: localhost:3000\n"
+                        + "    hosts:\n"
+                        + "    - a.example\n"
+                        + "    allow: '::1'\n"
+            })
+    void everyNewNameOfAnApplicationGetsItsAccessRules(String saved) throws Exception {
+        start(LOCAL);
+        apply(saved);
+
+        Settings settings = start(PUBLIC + " www.shop.example=localhost:3000");
+
+        assertThat(isOpenToStrangers(settings, "shop.example")).isFalse();
+        assertThat(isOpenToStrangers(settings, "www.shop.example")).isFalse();
+        assertThat(active.split("'::1'", -1)).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void goingPublicPublishesOnlyTheNamedSitesAndCanBeTakenBack() throws Exception {
+        start(LOCAL);
+        apply(
+                new SiteEditor(active)
+                        .add("a.example", "localhost:4000")
+                        .add("b.example", "b:1")
+                        .text());
+
+        Settings settings = start("a.example=localhost:4000");
+
+        assertThat(Stream.of("localhost", "a.example", "b.example"))
+                .filteredOn(host -> isOpenToStrangers(settings, host))
+                .containsExactly("a.example");
+        Settings local = start(LOCAL);
+        assertThat(listeners(local)).containsExactly("127.0.0.1:8088");
+        assertThat(local.arguments().dropped().getFirst()).startsWith("The public ports");
+    }
+
+    @Test
+    void aLocalCommandDoesNotPublishAnotherOriginOnTheOperatorsPorts() throws Exception {
+        start(LOCAL);
+        apply("listen: [{ http: 80 }]\nsites: { '*': 'localhost:3000' }");
+
+        assertThat(isOpenToStrangers(start(LOCAL + " --observe"), "localhost")).isTrue();
+        assertThat(isOpenToStrangers(start("FOLDER"), "localhost")).isFalse();
+    }
+
+    @Test
+    void aPublicSiteBesideOthersIsNotTakenOverForAnotherOrigin() throws Exception {
+        start(PUBLIC);
+        apply(new SiteEditor(active).add("b.example", "localhost:4000").text());
+
+        assertThat(start("localhost:5000").origins().routes().sites().hosts())
+                .containsExactlyInAnyOrder("shop.example", "b.example", "*");
+    }
+
+    @Test
+    void weightsGoWithTheirServers() throws Exception {
+        start(LOCAL);
+        set("", "origin+=localhost:3001", "weights=2", "weights+=1");
+
+        assertThat(start(PUBLIC).arguments().dropped().getFirst()).startsWith("weights");
+    }
+
+    @Test
+    void theParentOfAFolderDoesNotStayPermitted() throws Exception {
+        Files.createDirectory(root.resolve("public/sub"));
+        start("FOLDER");
+        String withParent = active;
+        start("FOLDER/sub");
+        start("FOLDER/sub --observe");
+
+        assertThatThrownBy(() -> read("FOLDER/sub --observe").checkClusterOrigins(withParent))
+                .hasMessageContaining("--file-dirs");
     }
 
     @Test
@@ -233,8 +364,8 @@ class SiteArgumentsTest {
         assertThat(active).contains("you@example.com", "ca.example", "www.shop.example");
 
         Settings moved = start(PUBLIC + " --listen 9443");
-        assertThat(listeners(moved)).containsExactly("0.0.0.0:8443", "0.0.0.0:9443");
-        assertThat(moved.origins().listeners().getFirst().publicPort()).isEqualTo(443);
+        assertThat(listeners(moved)).containsExactly("0.0.0.0:9443", "0.0.0.0:8443");
+        assertThat(moved.origins().listeners().getLast().publicPort()).isEqualTo(443);
     }
 
     @Test

@@ -298,7 +298,7 @@ class SiteEditorTest {
 
         String edited = new SiteEditor(text).withHttps().text();
 
-        assertEquals(isRestricted, edited.contains("allow: [127.0.0.0/8, \"::1\"]"), edited);
+        assertEquals(isRestricted, edited.contains("allow: [\"127.0.0.0/8\""), edited);
     }
 
     @Test
