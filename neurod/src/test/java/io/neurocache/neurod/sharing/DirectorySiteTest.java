@@ -226,10 +226,21 @@ class DirectorySiteTest {
         assertThat(get("/wp-config.bak")).isEqualTo("404 sorry");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"<?php a", "\uFEFF<?php a", "\n<? a", "#!/usr/bin/env php\n<?php a"})
+    void aScriptIsRecognizedByItsStart(String text) throws IOException {
+        for (String name : List.of("wp-config.txt", "db.inc", "artisan")) {
+            write(name, text);
+            assertThat(get("/" + name)).as(name).isEqualTo("404 sorry");
+        }
+        write("feed", "<?xml version='1.0'?>");
+        assertThat(get("/feed")).startsWith("200");
+    }
+
     @Test
     void filesThatOnlyMentionPhpAreServed() throws IOException {
         for (String name :
-                List.of("intro.php.html", "mode.php.js", "old.php/index.html", "a.pharmacy.txt")) {
+                List.of("intro.php.html", "mode.php.js", "old.php/index.html", "a.pharmacy.css")) {
             write(name, "<?php example");
             assertThat(get("/" + name)).as(name).isEqualTo("200 <?php example");
         }

@@ -159,11 +159,10 @@ final class OpenFile implements AutoCloseable {
 
     /** Returns whether the file is a PHP script although its name does not say so. */
     boolean startsLikeScript() throws IOException {
-        if (version.size() < PhpSource.START_BYTES
-                || !PhpSource.needsReading(String.valueOf(path.getFileName()))) {
+        if (version.size() == 0 || !PhpSource.needsReading(String.valueOf(path.getFileName()))) {
             return false;
         }
-        ByteBuf start = read(0, PhpSource.START_BYTES);
+        ByteBuf start = read(0, (int) Math.min(version.size(), PhpSource.START_BYTES));
         try {
             return PhpSource.isStart(start);
         } finally {

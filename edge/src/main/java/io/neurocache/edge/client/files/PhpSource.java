@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
  * passwords, so a directory treats them as missing.
  */
 final class PhpSource {
-    /** The length of the tag with which a script starts. */
-    static final int START_BYTES = 5;
+    /** How much of a file is searched for the tag with which a script starts. */
+    static final int START_BYTES = 128;
+
+    /** Matches that tag, which may follow a byte order mark, a shebang line or blank lines. */
+    private static final Pattern START =
+            Pattern.compile("(?i)(\\xEF\\xBB\\xBF)?(#!.*)?\\s*<\\?(php|=|\\s)");
 
     /** Matches a PHP extension, even if a copy such as {@code a.php~} has added something to it. */
     private static final Pattern EXTENSION =
@@ -35,16 +39,17 @@ final class PhpSource {
     }
 
     /**
-     * Returns whether a file needs the check in {@link #isStart}, because its type is unknown. That
-     * check finds Drupal's modules and copies such as {@code wp-config.bak}.
+     * Returns whether a file needs the check in {@link #isStart}, because it is plain text or has
+     * an unknown type. That check finds Drupal's modules and copies such as {@code wp-config.bak}.
      */
     static boolean needsReading(String name) {
-        return typeOf(name) == null;
+        String type = typeOf(name);
+        return type == null || type.equals("text/plain");
     }
 
     /** Returns whether the first {@link #START_BYTES} of a file are those of a script. */
     static boolean isStart(ByteBuf start) {
-        return start.toString(StandardCharsets.ISO_8859_1).equalsIgnoreCase("<?php");
+        return START.matcher(start.toString(StandardCharsets.ISO_8859_1)).lookingAt();
     }
 
     private static @Nullable String typeOf(String name) {
