@@ -88,7 +88,7 @@ export function CurrentProblems({
         // The message names the node and the host before the authority's reason.
         const reason = problem.message.split(": ").slice(2).join(": ").replace(/\.$/, "");
         const isOrder = kindOf(problem) === "certificate-order-failed";
-        return !(isOrder && causes.some((cause) => cause?.includes(reason)));
+        return !(isOrder && reason !== "" && causes.some((cause) => cause?.includes(reason)));
     });
     const [change, setChange] = useState<Change | null>(null);
     return (

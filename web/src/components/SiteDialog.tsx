@@ -87,7 +87,7 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
                 {...bind("preset")}
             />
             {current?.host === "*" ? (
-                <p className="soft">HTTPS needs a host name, so add a site with yours.</p>
+                <p className="soft">HTTPS needs a host name. Add a site for your domain.</p>
             ) : (
                 <Field
                     label="HTTPS"
@@ -131,7 +131,7 @@ function presetHint(preset: string, current: Host | undefined): string {
     }
     const known = preset === "auto" && current?.settings.preset === "auto" && current.application;
     const recognized = known ? ` The node has recognized ${known.name}.` : "";
-    return `A preset knows which pages of an application can be cached.${recognized}`;
+    return `A preset defines which of an application's pages are cached.${recognized}`;
 }
 
 /** Once ACME is on, it covers every site, so a site cannot opt out of it. */
@@ -139,12 +139,12 @@ function httpsOptions({ acme }: SiteList): Record<string, string> {
     return {
         acme: "On, with an automatic certificate",
         ...(acme ? {} : { own: "On, with a certificate from elsewhere" }),
-        off: "Off, serve plain HTTP",
+        off: acme ? "Optional, also serve plain HTTP" : "Off, serve plain HTTP",
     };
 }
 
 const HTTPS_HINTS = {
-    acme: "The host's DNS records must point to the nodes, and ports 80 and 443 must be open.",
+    acme: "The host's DNS records must point to the nodes, and ports 80 and 443 must be open. Applications such as WordPress must also be told to trust X-Forwarded-Proto.",
     own: "For a proxy that provides HTTPS, or a cert file in origins.yaml.",
     off: "Visitors are not redirected to HTTPS.",
 };

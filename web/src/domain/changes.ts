@@ -89,9 +89,9 @@ export function changeSite(before: SiteChoices, after: SiteChoices): Change {
     const acme = emailOf(after);
     const words = [...set, ...unset.flatMap((key) => ["--unset", key])];
     return {
-        title: `Change ${site}`,
+        title: `Change ${site === "*" ? "the default site" : site}`,
         effect: isMoved
-            ? "All nodes will use the new origin. The site keeps its other settings and routes. Purge it afterward if the new origin has other pages."
+            ? "All nodes will use the new origin. The site keeps its other settings and routes."
             : "All nodes will use the new settings.",
         query: { site, set: set.join("\n"), unset: unset.join("\n"), acme },
         // No command turns ACME on for an existing site.

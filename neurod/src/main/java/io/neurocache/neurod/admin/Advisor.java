@@ -359,13 +359,7 @@ record Advisor(
                             "This is correct for a password or a token. If a proxy adds the header"
                                     + " to every request and the origin does not need it, remove it"
                                     + " with request-headers.");
-            case SET_COOKIE ->
-                    new Advice(
-                            "The origin sets " + cookies(name),
-                            "A response with Set-Cookie is meant for one visitor, which is correct"
-                                    + " for a login or a form. On other pages, have the application"
-                                    + " stop setting the cookie, or set it from a script. Put a"
-                                    + " language or currency cookie in key-cookies.");
+            case SET_COOKIE -> forSetCookie(name);
             case FORBIDDEN ->
                     new Advice(
                             "The origin prevents caching with \"" + name + "\"",
@@ -396,7 +390,8 @@ record Advisor(
                             "This is correct for a page that only some visitors may see. If the"
                                 + " page is for everyone, exempt the address 192.88.99.1 and the"
                                 + " user agent NeuroCache from rate limits, bans, bot filters and"
-                                + " hotlink protection.");
+                                + " hotlink protection. If it needs a visitor's region or fallback"
+                                + " languages, add Accept-Language to key-headers.");
             case PERSONAL_PAGE ->
                     new Advice(
                             "Pages such as a cart, an account or a login are not cached",
@@ -447,6 +442,22 @@ record Advisor(
                                 + " query parameter makes every URL new without changing the page,"
                                 + " add it to ignore-query.");
         };
+    }
+
+    /** Frameworks such as Django set the cookie for a CSRF token only on pages that have a form. */
+    private Advice forSetCookie(String names) {
+        if (isForPages() && names.matches("(?i).*[cx]srf.*")) {
+            return new Advice(
+                    "Pages have a form that needs " + cookies(names),
+                    "This keeps the form working, and no setting can safely cache such a page. If"
+                            + " every page has the form, move it to a page of its own, or have a"
+                            + " script load it.");
+        }
+        return new Advice(
+                "The origin sets " + cookies(names),
+                "A response with Set-Cookie is meant for one visitor, which is correct for a login"
+                    + " or a form. On other pages, have the application stop setting the cookie, or"
+                    + " set it from a script. Put a language or currency cookie in key-cookies.");
     }
 
     /** Replaces the advice for a response without a lifetime if that response is JSON. */

@@ -78,10 +78,12 @@ record CertificateAdvice(Origins origins, Edge edge) {
         }
         return host.startsWith("*.")
                 ? new MissingCertificate(
-                        "A certificate for a wildcard requires a challenge through DNS.",
+                        "A wildcard certificate requires the DNS-01 challenge.",
                         "Add dns-hook or rfc2136 to the acme setting, or add each host as a site.")
                 : new MissingCertificate(
-                        host + " is not a public domain name, so no authority certifies it.",
+                        host
+                                + " is not a public domain name, so it cannot get a public"
+                                + " certificate.",
                         "Add the site under a public name, or change it to use plain HTTP.");
     }
 }

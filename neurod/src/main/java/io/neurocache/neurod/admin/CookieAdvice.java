@@ -30,7 +30,7 @@ final class CookieAdvice {
                     + " the same value share their pages.";
         }
         if (all.stream().allMatch(NOTICE.asMatchPredicate())) {
-            return "The name suggests a notice that a visitor has closed. If the pages do not"
+            return "The name suggests that it only records a closed banner. If the pages do not"
                     + " depend on it, list all of the application's login and cart cookies in"
                     + " pass-cookies, so that no others count.";
         }

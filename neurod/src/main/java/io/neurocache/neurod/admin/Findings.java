@@ -120,8 +120,7 @@ final class Findings {
     }
 
     /**
-     * Returns the findings that account for the most origin requests, in descending order.
-     * Suggestions to serve stale responses come last, because they save no origin requests. The
+     * Returns the findings that account for the most origin requests, in descending order. The
      * sampled requests must already be labeled with their {@link Causes}.
      */
     static List<Finding> in(Traffic traffic, Routes routes, Causes causes) {

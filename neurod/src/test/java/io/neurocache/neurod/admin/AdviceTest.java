@@ -186,6 +186,16 @@ class AdviceTest {
     }
 
     @Test
+    void theCookieOfACsrfTokenIsBlamedOnTheForm() throws Exception {
+        application = _ -> ok("", PAGE, "Set-Cookie: csrftoken=k3J9x0Qm7Zr2Lp5Vt8Yw1Bn4");
+        start("preset: django");
+        get("/");
+        visit(5, "/", "Cookie: csrftoken=k3J9x0Qm7Zr2Lp5Vt8Yw1Bn4");
+        assertThat(obstacle().title()).startsWith("Pages have a form");
+        assertThat(obstacle().text()).contains("no setting can").doesNotContain("stop setting");
+    }
+
+    @Test
     void anyOtherObstacleOfGuestsComesBeforeTheCookieToo() throws Exception {
         application = _ -> ok("", PAGE, "CDN-Cache-Control: no-store");
         start("preset: generic");

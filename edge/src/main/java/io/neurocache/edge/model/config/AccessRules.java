@@ -49,7 +49,7 @@ public record AccessRules(
 
     private static String describeUnsupported(String text) {
         if (text.startsWith("$apr1$")) {
-            return "is an MD5 hash ($apr1$), which htpasswd makes by default but is too weak";
+            return "is an MD5 hash ($apr1$), the default of htpasswd, which is too weak";
         }
         return text.startsWith("$") || text.startsWith("{")
                 ? "is a hash with an unsupported format or cost"

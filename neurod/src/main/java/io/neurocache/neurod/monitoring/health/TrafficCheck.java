@@ -6,6 +6,7 @@ import io.neurocache.edge.client.OriginClock;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -136,7 +137,7 @@ final class TrafficCheck {
             return Kind.NODE_REFUSED.about(
                     refusal.site(),
                     "%s is not cached, because the node's own request gets something other than visitors do, such as a challenge or a placeholder."
-                            .formatted(refusal.url()),
+                            .formatted(CacheKey.unconditional(refusal.url())),
                     UnfitPages.FOR_OTHER_RESPONSE);
         }
         String address = Visitor.STRANGER.getHostAddress();

@@ -19,7 +19,7 @@ public final class UnfitPages {
     /** What to do about a page with a form, if the node knows no more than that. */
     public static final String FOR_FORM =
             "This keeps the form working. No setting can cache a page whose form needs a session,"
-                    + " as the forms for a login or a cart do. Only if a form works in a browser"
+                    + " as the forms for a login or a cart do. If a form works in a browser"
                     + " that blocks cookies, add its action to the site's ignore-forms setting.";
 
     /** What to do about a page with a random value. */

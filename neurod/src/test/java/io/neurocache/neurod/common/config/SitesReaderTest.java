@@ -487,8 +487,8 @@ final class SitesReaderTest {
             value = {
                 "basic-auth: { a: secret }|not a plain-text password or a DES hash; make a"
                         + " supported hash with \"openssl passwd -6\"",
-                "basic-auth: { a: $apr1$x$Jq1KbqGkS0Xz0Qn1vQ0Zp/ }|which htpasswd makes by default"
-                        + " but is too weak; make a supported hash with \"openssl passwd -6\", or"
+                "basic-auth: { a: $apr1$x$Jq1KbqGkS0Xz0Qn1vQ0Zp/ }|the default of htpasswd,"
+                        + " which is too weak; make a supported hash with \"openssl passwd -6\", or"
                         + " with \"htpasswd -nB USER\"",
                 "basic-auth: { a: \"{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\" }|is a hash with an"
                         + " unsupported format or cost; make a supported hash with",
