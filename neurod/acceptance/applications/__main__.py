@@ -57,7 +57,7 @@ def main():
     parser.add_argument("--minutes", type=float, default=7, help="the length of that day's traffic (default: 7)")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    known = comparison.SITES if options.day or options.soak else delays.SITES if options.delays else NAMES
+    known = soak.SITES if options.soak else comparison.SITES if options.day else delays.SITES if options.delays else NAMES
     names = options.names or known
     for name in names:
         expect(name in known, f"unknown name {name}; choose from {', '.join(known)}")
@@ -71,7 +71,7 @@ def main():
     if options.serve:
         serve(options.serve)
     elif options.isolated and options.soak:
-        soak.check([comparison.SITES[name] for name in names], options.soak, new_log_directory("soak"))
+        soak.check([soak.SITES[name] for name in names], options.soak, new_log_directory("soak"))
     elif options.isolated and options.day:
         test, cache_mib = ("stress", SMALL_CACHE_MIB) if options.stress else ("day", DEFAULT_CACHE_MIB)
         logs = {name: new_log_directory(f"{test}/{name}") for name in names}
@@ -84,7 +84,7 @@ def main():
         install_debian_packages(["curl", "iproute2"])
         if options.soak:
             comparison.install_tools()
-            soak.prepare(comparison.SITES[name] for name in names)
+            soak.prepare(soak.SITES[name] for name in names)
         elif options.day:
             comparison.install_tools()
             # The build would create the AOT cache in the background, while the day is already being measured.

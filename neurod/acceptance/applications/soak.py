@@ -1,4 +1,4 @@
-"""Repeats the ordinary day on three nodes from the release archive, while pages change and nodes fail."""
+"""Repeats the ordinary day on three nodes from the release archive, while pages change, nodes fail and scrapers flood."""
 
 import http.client
 import itertools
@@ -7,25 +7,27 @@ import math
 import os
 import random
 import re
-import statistics
 import tempfile
 import threading
 import time
 from collections import Counter
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from functools import partial
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import urljoin
 
 import faults
 from application import edition_of, edition_text
-from browser import NETWORK_ERRORS, OriginVisitor
-from day import score, traffic
+from browser import NAVIGATION_HEADERS, NETWORK_ERRORS, OriginVisitor
+from clients import flood
+from day import comparison, score, traffic
 from day.caches import MIN_DISPLACED, PORT
 from day.content import MIB, SMALL_CACHE_MIB
 from day.recording import record
 from day.replay import play
+from day.sites import DjangoMagazine
 from day.visitor import Visitor
 from launcher import Node, form_cluster
 from node import ORIGIN_PORT
@@ -34,10 +36,22 @@ from system import BUILD, REPOSITORY, Failure, eventually, expect, expect_clean_
 VIOLATIONS = FAILED, LEAKED, PURGED = "failed responses", "leaked responses", "purged responses"
 DAY_SECONDS = 420
 EDIT_PAUSE_SECONDS = 60
-# A JVM keeps growing while it warms up, so shorter runs report its memory usage but do not check it.
-MIN_MINUTES_FOR_MEMORY = 60
-MAX_MEMORY_GROWTH = 1.1
+# G1 resizes a small heap in steps of tens of megabytes, so only the live heap can show a slow leak.
+MAX_ANONYMOUS_MIB = 512
 MAX_LIVE_HEAP_GROWTH_MIB = 8
+# A node's tables are still filling during shorter runs, so those report the live heap but do not check it.
+MIN_MINUTES_FOR_LIVE_HEAP = 60
+
+
+class WarmMagazine(DjangoMagazine):
+    """Stands for an application without a preset of its own, which the nodes keep warm."""
+
+    name = "Django with the generic preset"
+    key = "generic"
+
+
+SITES = comparison.SITES | {WarmMagazine.key: WarmMagazine}
+SETTINGS = {WarmMagazine.key: {"preset": "generic", "stale-while-revalidate": "9h", "prefetch": "warm"}}
 
 
 def prepare(kinds):
@@ -59,25 +73,27 @@ def check(kinds, minutes, logs):
             print("".join(f"\n{count:9,} {name}" for name, count in soak.counts.items()))
     for server in soak.servers:
         print(f"n{server.id} evicted {server.evicted:,} objects and rejected {server.rejected:,}")
-    is_flat = _report_memory(soak.memory, *soak.live_heap)
+    early_heap, late_heap = soak.live_heap
+    print(f"Anonymous memory of n1: {max(soak.memory)} MiB at most")
+    print(f"Live heap of n1: {early_heap:.1f} MiB after the first quarter, and {late_heap:.1f} MiB at the end")
     expect_clean_logs(*logs.glob("n?.log"))
     expect(not any(soak.counts[name] for name in VIOLATIONS), f"some responses were wrong; see the logs in {logs}")
-    for name in ("hits", "edits purged automatically", "purges confirmed", "purges pending"):
+    for name in ("hits", "edits purged automatically", "purges confirmed", "purges pending", "scrapers refused",
+                 "views during the flood"):
         expect(soak.counts[name], f"the run is inconclusive, because it had no {name}")
+    for site in soak.sites:
+        origin = f":{site.application.port}"
+        expect(
+            "prefetch" not in site.settings or any(each.endswith(origin) for each in soak.refreshed),
+            f"the run is inconclusive, because no page of {site.host} was refreshed")
     displaced = sum(server.evicted + server.rejected for server in soak.servers)
     expect(
         displaced >= MIN_DISPLACED and all(server.evicted for server in soak.servers),
         "the run is inconclusive, because the caches did not overflow")
-    expect(minutes < MIN_MINUTES_FOR_MEMORY or is_flat, "n1's memory usage keeps growing")
-
-
-def _report_memory(samples, early_heap, late_heap):
-    """Prints the memory usage of node 1, and returns whether it was flat."""
-    quarters = [statistics.median(samples[len(samples) * i // 4:len(samples) * (i + 1) // 4]) for i in range(4)]
-    medians = ", ".join(f"{mib:.0f}" for mib in quarters)
-    print(f"Anonymous memory of n1: {medians} MiB in the four quarters of the run, and {max(samples)} MiB at most")
-    print(f"Live heap of n1: {early_heap:.1f} MiB after the first quarter, and {late_heap:.1f} MiB at the end")
-    return quarters[3] <= quarters[1] * MAX_MEMORY_GROWTH and late_heap <= early_heap + MAX_LIVE_HEAP_GROWTH_MIB
+    expect(max(soak.memory) <= MAX_ANONYMOUS_MIB, f"n1 has used more than {MAX_ANONYMOUS_MIB} MiB of memory")
+    expect(
+        minutes < MIN_MINUTES_FOR_LIVE_HEAP or late_heap <= early_heap + MAX_LIVE_HEAP_GROWTH_MIB,
+        f"n1's live heap has grown by more than {MAX_LIVE_HEAP_GROWTH_MIB} MiB")
 
 
 class Server(Node):
@@ -109,9 +125,10 @@ class Server(Node):
             self.is_healthy = False
         return self.is_healthy
 
-    def count_displaced(self):
-        """Adds up the objects for which the cache had no room. Call this once before each process ends."""
+    def collect_metrics(self):
+        """Records the work of this process. Call this once before it ends."""
         metrics = self.metrics()
+        self.soak.refreshed |= {origin for origin, seconds in metrics["predict"]["spent_seconds"].items() if seconds}
         self.evicted += metrics["storage"]["evictions"]
         self.rejected += metrics["cache"]["not_admitted"]
 
@@ -176,6 +193,8 @@ class Site:
         print(f"== {kind.name}: creating the site and recording its pages")
         self.soak = soak
         self.host = f"{kind.key}.localhost"
+        self.settings = {"hosts": self.host, "origin": f"http://127.0.0.1:{port}", "http": "serve"}
+        self.settings |= SETTINGS.get(kind.key, {})
         length = min(DAY_SECONDS, soak.seconds)
         self.days = [traffic.plan(kind, length, day) for day in range(math.ceil(soak.seconds / length))]
         directory, logs, url = soak.new_directory(), soak.logs / kind.key, f"http://{self.host}:{PORT}"
@@ -250,6 +269,64 @@ class Site:
         raise Failure(problem)
 
 
+class SlowPages(BaseHTTPRequestHandler):
+    """An origin whose pages are slow and cannot be cached. It waits instead of using CPU time."""
+
+    def do_GET(self):
+        is_sheet = self.path.endswith(".css")
+        time.sleep(0 if is_sheet else flood.PAGE_SECONDS)
+        with suppress(*NETWORK_ERRORS):
+            self.send_response_only(200)
+            self.send_header("Content-Type", "text/css" if is_sheet else "text/html")
+            self.send_header("Cache-Control", "max-age=86400" if is_sheet else "no-store")
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+
+class FloodedSite:
+    """A site that scrapers flood for the whole run. Its one real visitor must get every page."""
+
+    HOST = "flooded.localhost"
+    VISITOR = "127.2.0.1"
+
+    def __init__(self, soak, port):
+        self.soak = soak
+        self.settings = {
+            "hosts": self.HOST, "origin": f"http://127.0.0.1:{port}", "http": "serve",
+            "max-requests": flood.MAX_REQUESTS}
+        origin = soak.enter_context(ThreadingHTTPServer(("127.0.0.1", port), SlowPages))
+        origin.socket.listen(128)
+        threading.Thread(target=origin.serve_forever, daemon=True).start()
+        soak.callback(origin.shutdown)
+
+    def send(self, node, source, method, path, headers):
+        """Sends a request from the address `source` to the address `node`, and returns the status."""
+        with closing(http.client.HTTPConnection(node, PORT, timeout=30, source_address=(source, 0))) as connection:
+            connection.request(method, path, headers=headers | {"Host": f"{self.HOST}:{PORT}"})
+            response = connection.getresponse()
+            response.read()
+            return response.status
+
+    def scrape(self):
+        with flood.Flood(self, "none") as scrapers:
+            self.soak.stopped.wait()
+        for _, status in list(scrapers.results):
+            name = {200: "scrapers served", 503: "scrapers refused"}.get(status, FAILED)
+            self.soak.count(name, f"a scraper got status {status}" if name == FAILED else None)
+
+    def visit(self):
+        """Loads the style sheet before each page, because a node that has restarted does not know the visitor."""
+        server = self.soak.choose_server()
+        try:
+            self.send(server.address, self.VISITOR, "GET", "/site.css", NAVIGATION_HEADERS | {"Accept": "text/css"})
+            status = self.send(server.address, self.VISITOR, "GET", "/page", NAVIGATION_HEADERS)
+        except NETWORK_ERRORS as error:
+            expect(server.is_killed, f"a view during the flood on n{server.id}: {error!r}")
+            return
+        expect(status == 200, f"a view during the flood got status {status} from n{server.id}")
+        self.soak.count("views during the flood")
+
+
 class Soak(ExitStack):
     """The cluster and its applications. All processes stop when the context ends."""
 
@@ -260,6 +337,8 @@ class Soak(ExitStack):
         self.home = self.new_directory()
         self.counts = Counter(dict.fromkeys(["responses", "hits", *VIOLATIONS], 0))
         self.memory, self.live_heap = [], []
+        # The origins from which any node has refreshed a page.
+        self.refreshed = set()
         self.lock = threading.Lock()
         self.stopped = threading.Event()
 
@@ -267,9 +346,8 @@ class Soak(ExitStack):
         self.release = self._unpack_archive() if BUILD == REPOSITORY else BUILD
         self.servers = [self.enter_context(Server(self, number)) for number in (1, 2, 3)]
         self.sites = [Site(self, kind, port) for port, kind in enumerate(kinds, ORIGIN_PORT)]
-        sites = [
-            {"hosts": site.host, "origin": f"http://127.0.0.1:{site.application.port}", "http": "serve"}
-            for site in self.sites]
+        self.flooded = FloodedSite(self, ORIGIN_PORT + len(self.sites))
+        sites = [site.settings for site in [*self.sites, self.flooded]]
         listen = [{"http": f"${{ADDRESS}}:{PORT}"}]
         form_cluster(self.servers)
         for server in self.servers:
@@ -292,7 +370,7 @@ class Soak(ExitStack):
         """Sends traffic while nodes are killed, and then during a rolling restart."""
         print(f"== sending traffic for {self.seconds} s")
         tasks = [partial(self._repeat, server.check_health, 1) for server in self.servers]
-        tasks.append(self._watch_memory)
+        tasks += [self._watch_memory, self.flooded.scrape, partial(self._repeat, self.flooded.visit, 2)]
         for site in self.sites:
             tasks += [site.browse, partial(self._repeat, site.edit, min(EDIT_PAUSE_SECONDS, self.seconds / 10))]
         with ThreadPoolExecutor(len(tasks)) as threads:
@@ -342,7 +420,7 @@ class Soak(ExitStack):
             eventually(lambda: self._make_leader(victim if is_leader else other), seconds=60)
             self.count("kills", f"n{victim.id}, {'the leader' if is_leader else 'a follower'}")
             victim.expect_running()
-            victim.count_displaced()
+            victim.collect_metrics()
             victim.is_killed = True
             victim.kill()
             # The node misses this purge, and has to catch up with it.
@@ -359,17 +437,14 @@ class Soak(ExitStack):
         for server in self.servers:
             self.count("graceful restarts", f"n{server.id}")
             server.expect_running()
-            server.count_displaced()
+            server.collect_metrics()
             expect(server.stop() == 0, f"n{server.id} exited with {server.process.returncode}")
             server.spawn()
             server.await_health()
             time.sleep(5)
 
     def _watch_memory(self):
-        """Records node 1's memory usage every second, and returns when the test's time is up.
-
-        Measuring the live heap removes the garbage, so it is not done between the quarters that are compared.
-        """
+        """Records node 1's memory usage every second, and returns when the test's time is up."""
         server, start = self.servers[0], time.monotonic()
         with open(self.logs / "memory.csv", "w", buffering=1) as log:
             for end in (start + self.seconds / 4, start + self.seconds):
