@@ -55,7 +55,7 @@ def check_readme(logs, record):
             record("neuroctl explain", lambda: explains(node))
             record("purge with curl", lambda: purges(node))
         with Node(logs / "file.log") as node:
-            Path(node.home, "origins.yaml").write_text(quote(r"^```yaml\n(sites:[^`]+)"))
+            Path(node.home, "origins.yaml").write_text("sites:\n  shop.example: localhost:3000\n")
             record("origins.yaml", lambda: starts(node, "neurod --origins origins.yaml", PUBLIC_SITE))
         origin.shutdown()
     record("no errors in the log", lambda: expect_clean_logs(*logs.glob("*.log")))

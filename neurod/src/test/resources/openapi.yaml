@@ -37,6 +37,13 @@ paths:
       summary: Reports whether all purges up to the given log index are confirmed.
       parameters: [{ name: index, in: path, required: true, schema: { type: integer } }]
       responses: { "200": *confirmed, "202": *pending, "404": { description: There is no such index. }, "503": *unknown }
+  /wire:
+    get:
+      operationId: streamEvents
+      summary: Streams the cluster's events. Requires the read scope. See events.md for the parameters.
+      responses:
+        "200": { description: A stream of server-sent events., content: { text/event-stream: {} } }
+        "503": { description: The node is already serving its maximum number of streams. }
   /cache/{key}:
     parameters: [{ name: key, in: path, required: true, schema: { type: string } }]
     get:

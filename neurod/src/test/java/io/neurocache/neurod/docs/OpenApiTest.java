@@ -39,7 +39,6 @@ class OpenApiTest {
     private static final Set<String> INTERNAL =
             Set.of(
                     "/ui",
-                    "/wire",
                     "/wire/history",
                     "/admin/sample",
                     "/admin/counts",
