@@ -31,7 +31,7 @@ nodes=(node1 node2 node3)
 processes=(traffic downloads "${nodes[@]}" origin)
 start_deadline_seconds=180
 stop_deadline_seconds=20
-# The number of posts in each section of the blog. One node's share of the starting credit can refresh all of them.
+# The number of posts in each section of the blog. One node's share of the allowance can refresh all of them.
 posts=20
 # The optimizing compiler would use more CPU time than it can save in such a short demo.
 quick_jit=-XX:TieredStopAtLevel=1
