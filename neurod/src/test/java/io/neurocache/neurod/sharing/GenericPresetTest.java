@@ -365,7 +365,7 @@ class GenericPresetTest {
     }
 
     private String lastLanguage() {
-        return origin.requests().getLast().field("Accept-Language");
+        return String.valueOf(origin.requests().getLast().field("Accept-Language"));
     }
 
     @ParameterizedTest

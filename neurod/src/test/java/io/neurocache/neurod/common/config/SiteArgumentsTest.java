@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -264,7 +265,9 @@ class SiteArgumentsTest {
     }
 
     private static boolean isOpenToStrangers(Settings settings, String host) {
-        return settings.origins().routes().sites().find(host).rules().stream()
+        return Objects.requireNonNull(settings.origins().routes().sites().find(host))
+                .rules()
+                .stream()
                 .noneMatch(rule -> rule.has(RouteKey.ALLOW));
     }
 
