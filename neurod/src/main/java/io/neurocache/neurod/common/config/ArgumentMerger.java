@@ -4,7 +4,6 @@ import static io.neurocache.neurod.common.config.SiteEditor.items;
 import static io.neurocache.neurod.common.config.SiteEditor.scalars;
 import static io.neurocache.neurod.common.config.SiteEditor.settingsOf;
 import static io.neurocache.neurod.common.config.SiteEditor.value;
-import static java.util.function.Predicate.not;
 
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.address.Directory;
@@ -14,9 +13,11 @@ import io.neurocache.edge.model.config.RouteKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -33,10 +34,10 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  * <ul>
  *   <li>The arguments set the origins and options that they name, and an option that they no longer
  *       name is removed. Everything else stays, including other sites.
- *   <li>Going public gives the default site a host name, and the way back takes it away. Any other
- *       new host starts as a copy of the site with the same origin, so that no name of an
- *       application lacks its access rules.
- *   <li>No site becomes public unless the arguments ask for that.
+ *   <li>A new host starts as a copy of the saved site with the same origin, so that no name of an
+ *       application lacks its access rules. When a site goes public or stops being public, the copy
+ *       replaces the original.
+ *   <li>A site that no command names stays as public or as local as it was.
  *   <li>A site with a new origin loses its preset and the settings that widen sharing, because they
  *       could leak the pages of another application.
  * </ul>
@@ -48,6 +49,7 @@ final class ArgumentMerger {
     private static final String ROUTES = "routes";
     private static final String PRESET = "preset";
     private static final String ACME = "acme";
+    private static final String HTTP = "http";
     private static final String REQUEST_HEADERS = RouteKey.REQUEST_HEADERS.name();
     private static final String OMITTED = "because the command no longer has that option";
 
@@ -93,6 +95,7 @@ final class ArgumentMerger {
     private static final Set<String> NOT_FOR_DIRECTORY =
             names(RouteKey.all().stream().filter(DirectorySettings::ignores));
 
+    private final SiteEditor saved;
     private final SiteEditor previous;
     private final SiteEditor arguments;
     private SiteEditor file;
@@ -112,7 +115,8 @@ final class ArgumentMerger {
      * @param previous the previous arguments, or an empty string if there were none
      */
     ArgumentMerger(String saved, String previous, String arguments) {
-        this.file = new SiteEditor(RemovedSettings.strip(saved));
+        this.saved = new SiteEditor(RemovedSettings.strip(saved));
+        this.file = this.saved;
         this.previous = new SiteEditor(previous);
         this.arguments = new SiteEditor(arguments);
     }
@@ -127,84 +131,94 @@ final class ArgumentMerger {
      * @throws IllegalArgumentException if the saved configuration cannot be edited
      */
     Merged merge() {
-        SiteEditor saved = file;
-        String successor = renameSite();
-        List<String> existing = file.hosts();
-        for (String host : arguments.hosts().stream().filter(existing::contains).toList()) {
-            file = file.expanded(host);
-            dropOutdatedSettings(host, host.equals(successor) ? renamedHost(successor) : host);
-            setNamedSettings(host);
+        Optional<String> replaceable = replaceableHost();
+        // All copies are made first, so that they have the settings and origins that were saved.
+        Map<String, String> sources = new LinkedHashMap<>();
+        for (String host : arguments.hosts()) {
+            String source = sourceOf(host, replaceable).orElse("");
+            sources.put(host, source);
+            file = withSite(host, source, replaceable.equals(Optional.of(source)));
         }
-        for (String host : arguments.hosts().stream().filter(not(existing::contains)).toList()) {
-            addSite(host);
+        replaceable.filter(sources::containsValue).ifPresent(this::removeReplacedSite);
+        sources.forEach((host, source) -> {
+            if (!source.isEmpty()) {
+                dropOutdatedSettings(host, source);
+            }
             setNamedSettings(host);
-        }
-        file = new ListenerMerger(saved, previous, arguments).merge(file, dropped::add);
-        keepLocalSitesLocal(saved);
-        mergeAcme();
+        });
+        boolean hasOtherPublicSites =
+                !ListenerMerger.areLocal(saved)
+                        && saved.hosts().stream()
+                                .anyMatch(host ->
+                                        !isNamedBy(arguments, host)
+                                                && !isNamedBy(previous, host)
+                                                && !saved.hasLocalRestriction(host));
+        file = new ListenerMerger(saved, previous, arguments).merge(file, hasOtherPublicSites);
+        keepLocalSitesLocal();
+        mergeAcme(hasOtherPublicSites);
         return new Merged(file.text(), List.copyOf(dropped));
     }
 
-    /**
-     * Renames the site that goes public or stops being public, and returns its new host. The result
-     * is empty if there is no such site.
-     */
-    private String renameSite() {
-        List<String> added =
-                arguments.hosts().stream().filter(not(file.hosts()::contains)).toList();
-        if (added.isEmpty() || previous.hosts().isEmpty()) {
-            return "";
-        }
-        String former = renamedHost(added.contains(HostMap.ANY) ? HostMap.ANY : added.getFirst());
-        if (!previous.hosts().contains(former)
-                || arguments.hosts().contains(former)
-                || !file.hasOwnSite(former)) {
-            return "";
-        }
-        Optional<String> alike =
-                added.stream().filter(each -> hasSameOrigin(each, former)).findFirst();
-        if (former.equals(HostMap.ANY)) {
-            String host = alike.orElse(added.getFirst());
-            file = file.renamed(former, host);
-            return host;
-        }
-        // Beside other sites, a public site with another origin is one of those other sites.
-        if (previous.hosts().size() > 1
-                || (file.hosts().size() > 1 && !hasSameOrigin(HostMap.ANY, former))) {
-            return "";
-        }
-        file = file.renamed(former, HostMap.ANY);
-        dropped.add("The host name " + former + ", because the command no longer has it.");
-        return HostMap.ANY;
+    /** Returns the host of the previous arguments whose site may go public or stop being public. */
+    private Optional<String> replaceableHost() {
+        boolean becomesDefault =
+                arguments.hosts().contains(HostMap.ANY) && previous.hosts().size() == 1;
+        return previous.hosts().stream()
+                .filter(host -> !arguments.hosts().contains(host) && saved.hasOwnSite(host))
+                .filter(host ->
+                        host.equals(HostMap.ANY)
+                                || (becomesDefault
+                                        && (saved.hosts().size() == 1
+                                                || hasSameOrigin(HostMap.ANY, host))))
+                .findFirst();
     }
 
-    /** Returns the host of the previous arguments that may be renamed to the given one. */
-    private String renamedHost(String newHost) {
-        return newHost.equals(HostMap.ANY) ? previous.hosts().getFirst() : HostMap.ANY;
+    /** Returns the saved host whose settings a named host starts with, if there is one. */
+    private Optional<String> sourceOf(String host, Optional<String> replaceable) {
+        if (saved.hosts().contains(host)) {
+            return Optional.of(host);
+        }
+        Predicate<String> hasNoSuccessor =
+                former -> arguments.hosts().stream().noneMatch(each -> hasSameOrigin(each, former));
+        return Stream.concat(replaceable.stream(), saved.hosts().stream())
+                .filter(each -> hasSameOrigin(host, each))
+                .findFirst()
+                .or(() -> replaceable.filter(hasNoSuccessor));
     }
 
-    private void addSite(String host) {
-        String alike =
-                file.hosts().stream()
-                        .filter(each -> hasSameOrigin(host, each))
-                        .findFirst()
-                        .orElse(null);
-        if (alike == null) {
-            file = file.withSite(host, "localhost:80").expanded(host);
-            return;
+    private SiteEditor withSite(String host, String source, boolean replacesSource) {
+        if (source.isEmpty()) {
+            return file.withSite(host, "localhost:80").expanded(host);
         }
-        file = file.expanded(alike).copied(alike, host);
+        if (source.equals(host)) {
+            return file.expanded(host);
+        }
+        SiteEditor added = file.expanded(source).copied(source, host);
         // These settings belong to the other host, not to the application.
-        for (String key : List.of("cert", "key", "http")) {
-            if (value(file.settings(host), key).isPresent()) {
-                file = file.withoutKey(file.settings(host), key);
+        for (String key : replacesSource ? List.of(HTTP) : List.of(HTTP, "cert", "key")) {
+            if (value(added.settings(host), key).isPresent()) {
+                added = added.withoutKey(added.settings(host), key);
             }
         }
+        return added;
+    }
+
+    private void removeReplacedSite(String host) {
+        file = file.remove(host);
+        if (!host.equals(HostMap.ANY)) {
+            dropped.add("The host name " + host + ", because the command no longer has it.");
+        }
+    }
+
+    /** Returns whether a command names any host of the site that serves the given one. */
+    private boolean isNamedBy(SiteEditor command, String host) {
+        return command.hosts().contains(host)
+                || !Collections.disjoint(command.hosts(), saved.hostsOfSite(host));
     }
 
     /** Adding or removing one of several servers does not change the application. */
     private boolean hasSameOrigin(String host, String savedHost) {
-        return !Collections.disjoint(origins(arguments, host), origins(file, savedHost));
+        return !Collections.disjoint(origins(arguments, host), origins(saved, savedHost));
     }
 
     private static List<String> origins(SiteEditor editor, String host) {
@@ -220,14 +234,24 @@ final class ArgumentMerger {
         }
         return Directory.isPath(origin)
                 ? Path.of(origin).normalize().toString()
-                : Buckets.OF_PROCESS.address(origin, null).toString();
+                : Buckets.OF_PROCESS
+                        .address(origin, null)
+                        .toString()
+                        .replaceFirst("//127\\.0\\.0\\.1(?=[:/]|$)", "//localhost");
     }
 
     private void dropOutdatedSettings(String host, String former) {
         List<String> named = settingsOf(arguments.settings(host));
-        if (!hasSameOrigin(host, host)) {
+        if (!hasSameOrigin(host, former)) {
             Predicate<String> isNamed = named::contains;
             note(host, dropForNewOrigin(host, isNamed), "because the origin has changed");
+        }
+        // Plain HTTP was the only choice for as long as the node had no public ports.
+        if (!named.contains(HTTP)
+                && ListenerMerger.areLocal(saved)
+                && !ListenerMerger.areLocal(arguments)
+                && value(file.settings(host), HTTP).isPresent()) {
+            file = file.withoutKey(file.settings(host), HTTP);
         }
         if (!previous.hosts().contains(former)) {
             return;
@@ -239,10 +263,7 @@ final class ArgumentMerger {
             if (!named.contains(key)
                     && (host.equals(former) || !OF_APPLICATION.contains(key))
                     && values(site, key).equals(values(options, key))) {
-                // The default site's "http: serve" is not an option that the operator has given.
-                if (!key.equals("http")) {
-                    omitted.add(label(site, key));
-                }
+                omitted.add(label(site, key));
                 file = file.withoutKey(site, key);
             }
         }
@@ -352,23 +373,29 @@ final class ArgumentMerger {
      * Restricts the sites that would become public only because all sites share the listeners, and
      * lifts that restriction from a site that the arguments publish.
      */
-    private void keepLocalSitesLocal(SiteEditor saved) {
+    private void keepLocalSitesLocal() {
+        boolean wasPublic = !ListenerMerger.areLocal(saved);
         boolean isPublic = !ListenerMerger.areLocal(file);
+        boolean publishes = !ListenerMerger.areLocal(arguments);
         for (String host : file.hosts()) {
-            boolean isNamed = arguments.hosts().contains(host);
-            boolean wasPublic =
-                    !ListenerMerger.areLocal(saved)
-                            && saved.hosts().contains(host)
-                            && !Collections.disjoint(origins(saved, host), origins(file, host));
-            if (isNamed && !ListenerMerger.areLocal(arguments)) {
+            boolean isNamed = isNamedBy(arguments, host);
+            boolean isAsBefore =
+                    !isNamed
+                            || (saved.hosts().contains(host)
+                                    && !Collections.disjoint(
+                                            origins(saved, host), origins(file, host)));
+            if (isNamed && publishes) {
                 file = file.withoutLocalRestriction(host);
-            } else if (isPublic && !wasPublic && (isNamed || ListenerMerger.areLocal(saved))) {
+            } else if (isPublic && !(wasPublic && isAsBefore)) {
                 file = file.withLocalRestriction(host);
             }
         }
+        if (wasPublic && !isPublic && file.hosts().size() > arguments.hosts().size()) {
+            dropped.add("The public ports of all sites, because the command no longer opens them.");
+        }
     }
 
-    private void mergeAcme() {
+    private void mergeAcme(boolean hasOtherPublicSites) {
         Node named = value(arguments.root(), ACME).orElse(null);
         Node root = file.root();
         if (named != null) {
@@ -379,7 +406,8 @@ final class ArgumentMerger {
                             details,
                             details.equals(root) ? ACME : "email",
                             arguments.source(named));
-        } else if (!previous.hosts().isEmpty()
+        } else if (!hasOtherPublicSites
+                && !previous.hosts().isEmpty()
                 && value(root, ACME).isPresent()
                 && values(root, ACME).equals(values(previous.root(), ACME))) {
             file = file.withoutKey(root, ACME);

@@ -11,14 +11,13 @@ import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Units;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.yaml.snakeyaml.nodes.Node;
 
 /**
  * Chooses the listeners for an {@link ArgumentMerger}. The listeners of the new arguments replace
- * those of the previous ones. A listener stays if it has come from elsewhere, such as the
- * dashboard.
+ * those of the previous ones. A listener stays if the operator has added it, or if other public
+ * sites need it.
  */
 final class ListenerMerger {
     private static final String LISTEN = "listen";
@@ -36,7 +35,6 @@ final class ListenerMerger {
     private final List<Entry> saved;
     private final List<Entry> previous;
     private final List<Entry> named;
-    private final List<String> namedHosts;
 
     /**
      * One listener.
@@ -60,7 +58,6 @@ final class ListenerMerger {
         this.saved = listeners(saved);
         this.previous = listeners(previous);
         this.named = listeners(arguments);
-        this.namedHosts = arguments.hosts();
     }
 
     private static List<Entry> listeners(SiteEditor file) {
@@ -95,13 +92,11 @@ final class ListenerMerger {
     /**
      * Sets the listeners in a file whose sites have been merged.
      *
-     * @param dropped receives a sentence if other sites lose their public listeners
+     * @param hasOtherPublicSites whether there are public sites that neither command names
      */
-    SiteEditor merge(SiteEditor file, Consumer<String> dropped) {
-        boolean hasOtherSites = !namedHosts.containsAll(file.hosts());
-        // Ports 80 and 443 may be open by default, for sites that no command line has named.
+    SiteEditor merge(SiteEditor file, boolean hasOtherPublicSites) {
         Predicate<Entry> stays =
-                old -> isOperators(old) || (hasOtherSites && !old.isAmong(previous));
+                old -> isOperators(old) || (hasOtherPublicSites && !old.address.isLoopback());
         // Without --listen, a public site uses the operator's own ports instead of 80 and 443.
         boolean hasOwnPorts =
                 named.equals(DEFAULTS)
@@ -114,10 +109,6 @@ final class ListenerMerger {
                         && (!stays.test(old) || wanted.stream().anyMatch(old::clashesWith)));
         // The first listener provides the URL that the node prints.
         merged.addAll(0, wanted.stream().filter(each -> !each.isAmong(saved)).toList());
-        if (hasOtherSites && areLocal(merged) && !areLocal(saved)) {
-            dropped.accept(
-                    "The public ports of all sites, because the command no longer opens them.");
-        }
         if (merged.equals(saved)) {
             return file;
         }
@@ -131,10 +122,6 @@ final class ListenerMerger {
 
     /** Returns whether all of a file's listeners are on loopback. */
     static boolean areLocal(SiteEditor file) {
-        return areLocal(listeners(file));
-    }
-
-    private static boolean areLocal(List<Entry> listeners) {
-        return listeners.stream().allMatch(each -> each.address.isLoopback());
+        return listeners(file).stream().allMatch(each -> each.address.isLoopback());
     }
 }

@@ -371,9 +371,18 @@ public record SiteEditor(String text) {
                 .toList();
     }
 
+    /**
+     * Returns all hosts of the site that serves the given one, or none if there is no such site.
+     */
+    List<String> hostsOfSite(String host) {
+        return hosts().contains(host)
+                ? List.copyOf(lowercase(scalars(site(host).getKeyNode())))
+                : List.of();
+    }
+
     /** Returns whether there is a site that serves this host and no other. */
     boolean hasOwnSite(String host) {
-        return hosts().contains(host) && scalars(site(host).getKeyNode()).size() == 1;
+        return hostsOfSite(host).size() == 1;
     }
 
     /** Returns a site's settings, which are a mapping once the site has been {@link #expanded}. */
@@ -385,15 +394,6 @@ public record SiteEditor(String text) {
     SiteEditor expanded(String host) {
         NodeTuple site = site(host);
         return site.getValueNode() instanceof MappingNode ? this : expand(site);
-    }
-
-    /** Changes the host of a site that has no other hosts. */
-    SiteEditor renamed(String host, String newHost) {
-        Node name = site(host).getKeyNode();
-        Node only = name instanceof SequenceNode list ? list.getValue().getFirst() : name;
-        return host.equals(newHost)
-                ? this
-                : replace(index(only.getStartMark()), end(only), quoted(newHost));
     }
 
     /** Adds a site for a new host, with the settings of a site that has been {@link #expanded}. */

@@ -311,6 +311,7 @@ class SiteArgumentsTest {
                 .containsExactly("a.example");
         Settings local = start(LOCAL);
         assertThat(listeners(local)).containsExactly("127.0.0.1:8088");
+        assertThat(active).containsOnlyOnce("a.example");
         assertThat(local.arguments().dropped().getFirst()).startsWith("The public ports");
     }
 
@@ -330,6 +331,53 @@ class SiteArgumentsTest {
 
         assertThat(start("localhost:5000").origins().routes().sites().hosts())
                 .containsExactlyInAnyOrder("shop.example", "b.example", "*");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shop.example=localhost:3000 new.example=localhost:3000",
+                "shop.example=localhost:4000 new.example=localhost:3000",
+                "new.example=127.0.0.1:3000"
+            })
+    void aNewHostGetsTheRulesThatItsOriginHadBefore(String command) throws Exception {
+        start("localhost:5000");
+        SiteEditor added = new SiteEditor(active).add("shop.example", LOCAL);
+        apply(added.set("shop.example", List.of("/admin/**"), "allow=10.0.0.0/8").text());
+
+        Settings settings = start(command);
+
+        assertThat(isOpenToStrangers(settings, "new.example")).isFalse();
+        assertThat(active.split("10.0.0.0/8", -1)).hasSize(3);
+        assertThat(settings.origins().routes().sites().hosts()).contains("*");
+    }
+
+    @Test
+    void aLocalTryLeavesOtherPublicSitesPublic() throws Exception {
+        start(PUBLIC);
+        apply(new SiteEditor(active).add("docs.example", "localhost:4000").text());
+
+        for (String command : List.of(LOCAL, PUBLIC)) {
+            Settings settings = start(command);
+
+            assertThat(listeners(settings)).contains("0.0.0.0:80", "0.0.0.0:443");
+            assertThat(settings.origins().acme()).isNotNull();
+            assertThat(isOpenToStrangers(settings, "docs.example")).isTrue();
+            assertThat(active.contains("allow")).isEqualTo(command.equals(LOCAL));
+        }
+    }
+
+    @Test
+    void aSiteThatWasAddedLocallyGoesPublicWithAllItsHostsAndWithHttps() throws Exception {
+        apply(
+                """
+                listen: [{ http: "127.0.0.1:8088" }]
+                sites: [{ hosts: [shop.example, www.shop.example], origin: "localhost:3000", http: serve }]
+                """);
+
+        start(PUBLIC);
+
+        assertThat(active).doesNotContain("allow", "serve");
     }
 
     @Test
