@@ -345,6 +345,14 @@ class GenericPresetTest {
     }
 
     @Test
+    void aVisitorWhoNamesOneLanguageStoresACacheablePageAtOnce() throws IOException {
+        answer(200, HTML + "\r\nCache-Control: max-age=600", "page");
+        rig.get("/p", "Accept-Language", "de");
+
+        assertThat(status("/p", "Accept-Language", "de-DE,en;q=0.9")).contains("hit");
+    }
+
+    @Test
     void aPageThatIsNotStoredAnswersAllOfTheVisitorsLanguages() throws IOException {
         toNode = response(200, PAGE, FORM);
         for (int i = 0; i < 3; i++) {

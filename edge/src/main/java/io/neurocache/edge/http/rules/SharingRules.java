@@ -83,8 +83,10 @@ public final class SharingRules {
         }
         SharingTerms terms = termsOf(request.target(), storable, times, policy);
         boolean isByLanguage = Tokens.has(storable.head().fields(), "Vary", FirstLanguage.NAME);
-        if (isByLanguage) {
-            // Visitors' requests keep their fallback languages, which are not part of this key.
+        boolean hasFallbacks = isByLanguage && !FirstLanguage.isReduced(request.fields());
+        // Most visitors name fallback languages, which are not part of this key, so the node
+        // requests the page itself from then on.
+        if (hasFallbacks || (isByLanguage && sender == Sender.NODE)) {
             terms = terms.fromNodeOnly();
         }
         Reason unfit = whyUnfit(sender, request.target(), storable, terms);
@@ -92,7 +94,7 @@ public final class SharingRules {
             return Decision.never(unfit, mayRemove);
         }
         Reason notYet = whyNotFrom(sender, request.fields(), response.fields(), terms);
-        if (notYet == null && isByLanguage && !FirstLanguage.isReduced(request.fields())) {
+        if (notYet == null && hasFallbacks) {
             notYet = Reason.FIRST_VISIT;
         }
         return new Decision(
