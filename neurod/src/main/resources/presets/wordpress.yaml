@@ -122,9 +122,10 @@ purge-after:
 
   # Any other write by a user of the admin pages may be an edit in a plugin, and so may a link with a
   # nonce. The exceptions are requests that only read, or that browsers and WordPress send on their own.
+  # Beaver Builder replaces WordPress's Expires date with one in 1997.
   - header: ["Cookie=*wp-settings-time-*", "Referer=*/wp-admin/*", Authorization]
     status: [200, 201, 202, 204, 302, 303]
-    response-header: "Expires=*1984*"
+    response-header: "Expires=*19{84,97}*"
     unless:
       path: ["**/{wp-login.php,*autosave*,wp-sync/**,wc/store/**}", "**/wp/v2/{users,block-renderer,widget-types}**"]
       query: ["rest_route=*{autosave,/wp-sync/,/wc/store/,/wp/v2/{users,block-renderer,widget-types}}*",

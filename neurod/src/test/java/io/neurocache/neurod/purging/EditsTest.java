@@ -232,6 +232,25 @@ class EditsTest {
     }
 
     @Test
+    void aBuilderThatSavesToThePagesOwnUrlExpiresThePages() throws Exception {
+        start("wordpress", "/page-1", "/page-2", "/a.css");
+        reply =
+                response(
+                        200,
+                        "Expires: Sat, 26 Jul 1997 05:00:00 GMT ++ Content-Type: application/json",
+                        "");
+
+        rig.send(
+                "POST",
+                "/?page_id=5&fl_builder",
+                "fl_builder_data[action]=save_layout",
+                "Cookie",
+                ADMIN);
+
+        assertThat(observedEffect()).isEqualTo("expire");
+    }
+
+    @Test
     void forgeableWritesExpireThePagesTenTimesAndThenEveryFiveMinutes() throws Exception {
         start("wordpress", "/a.css");
         Instant start = rig.now();
