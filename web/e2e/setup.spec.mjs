@@ -182,7 +182,8 @@ test.describe("with an ACME server", () => {
         await expect(page.getByLabel("Problems")).toContainText("could not get a certificate");
         await page.goBack();
         await expect(notice).toBeVisible();
-        await expect(page.getByText("could not get a certificate"), "no repetition").toBeHidden();
+        const problem = page.getByRole("heading", { name: "could not get a certificate" });
+        await expect(problem, "no repetition").toBeHidden();
     });
 });
 
@@ -219,7 +220,7 @@ test("each other reason for a missing certificate has its own advice", async ({ 
     const http = 'listen: [{ http: "127.0.0.1:0" }]';
     const cases = [
         ["*", https, /has no host name/],
-        ["*.example.com", `${https}\nacme: you@example.com`, /challenge through DNS/],
+        ["*.example.com", `${https}\nacme: you@example.com`, /DNS-01 challenge/],
         [SITE, http, /no listener for HTTPS/],
         [SITE, `${http}\ntrusted-proxies: 127.0.0.1`, /^none$/],
     ];
@@ -303,12 +304,14 @@ test.describe("behind a proxy", () => {
         }) => {
             allowErrors(/status of 403/);
             const headers = { authorization: `Bearer ${await node.createToken(scope)}` };
-            await page.goto("/ui/sites");
+            // A running dashboard would send requests with the new cookie and the old key.
+            await page.goto("/health");
             await page.evaluate(async (headers) => {
                 const response = await fetch("/admin/session", { method: "POST", headers });
                 const name = "neurocache-session";
                 localStorage.setItem(name, response.headers.get(name));
             }, headers);
+            await page.goto("/ui/sites");
             const attempts = {
                 "Add a site": () => submitSite(page, { host: BLOG, origin: "3000", https: "off" }),
                 "Change…": () => submitSite(page, { origin: "3000" }),

@@ -33,7 +33,7 @@ test("the cached pages come first, and a scraper is three clicks away", async ({
     await page.getByRole("link", { name: SITE, exact: true }).click();
     await expect(page.locator("h1")).toContainText(SITE);
     await expect(page.getByTestId("pages")).toContainText("20 of 26 page views");
-    await expect(page.getByTestId("pages")).toContainText("The origin sets the cookie session");
+    await expect(page.getByTestId("pages")).toContainText("Pages such as a cart");
     await expect(page.getByTestId("saved")).toHaveText(
         /^In the last hour, the cache served 20\.0 KiB and saved the origin 20 requests, or about .+ of work\.$/,
     );

@@ -83,13 +83,14 @@ export function CurrentProblems({
     found: FoundFindings;
     sites: readonly Site[];
 }) {
-    const causes = sites.map(({ hosts }) => withoutCertificate(hosts)?.missing_certificate?.cause);
-    const problems = useService().problems.filter((problem) => {
-        // The message names the node and the host before the authority's reason.
-        const reason = problem.message.split(": ").slice(2).join(": ").replace(/\.$/, "");
-        const isOrder = kindOf(problem) === "certificate-order-failed";
-        return !(isOrder && reason !== "" && causes.some((cause) => cause?.includes(reason)));
-    });
+    const explained = sites
+        .map(({ hosts }) => withoutCertificate(hosts))
+        .filter((each) => each?.missing_certificate?.cause.includes(" failed: "));
+    const problems = useService().problems.filter(
+        (problem) =>
+            kindOf(problem) !== "certificate-order-failed" ||
+            !explained.some((each) => problem.message.includes(` ${each?.host}: `)),
+    );
     const [change, setChange] = useState<Change | null>(null);
     return (
         <>
