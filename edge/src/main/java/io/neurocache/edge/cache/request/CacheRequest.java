@@ -168,11 +168,12 @@ public record CacheRequest(
     }
 
     /**
-     * Removes the headers that say what a request is for if the extension says the same. Otherwise,
-     * each kind of browser would need its own copy of a page that stands in for a missing file.
+     * Removes the headers that ask for a page if the path looks like a page anyway. Otherwise, each
+     * kind of browser would need its own copy of a page that stands in for a missing file. Requests
+     * for other files are far more common, and are left alone to save copying their headers.
      */
     private static Fields withoutUsualDestination(Fields fields, String target) {
-        return StaticSite.wantsPage(fields, target) == StaticSite.mayBePage(target)
+        return StaticSite.mayBePage(target) && StaticSite.wantsPage(fields, target)
                 ? fields.without(
                         line -> Tokens.isAmong(line.name(), StaticSite.DESTINATION_HEADERS))
                 : fields;
