@@ -1,7 +1,7 @@
 application: Any application
 summary: >-
   Pages are cached for visitors without a session, even if they are marked private or set a cookie.
-  They are fresh for a minute, and are served for the rest of an hour while they are refreshed.
+  By default, they are fresh for a minute, and are served for up to an hour while they are refreshed.
   Pages with a form or a random value pass through. A signed-in visitor's write expires the pages.
 
 sharing: guest-pages

@@ -277,7 +277,8 @@ final class ArgumentMerger {
             labels.add("credentials in " + REQUEST_HEADERS);
         }
         boolean isDirectory = Directory.isPath(origins(arguments, host).getFirst());
-        // Routes come first, because a directory's site may keep settings that its routes inherit.
+        // A directory's site may keep some settings only while it has routes that inherit them, so
+        // the routes have to be cleaned up first.
         for (int index = items(file.settings(host), ROUTES).size() - 1; index >= 0; index--) {
             Node route = items(file.settings(host), ROUTES).get(index);
             List<String> keys =
