@@ -378,11 +378,14 @@ final class ArgumentMerger {
         boolean wasPublic = !ListenerMerger.areLocal(saved);
         boolean isPublic = !ListenerMerger.areLocal(file);
         boolean publishes = !ListenerMerger.areLocal(arguments);
+        // A named site stays public only if the operator, rather than a command, has published it.
+        boolean hasOperatorPublished = ListenerMerger.areLocal(previous);
         for (String host : file.hosts()) {
             boolean isNamed = isNamedBy(arguments, host);
             boolean isAsBefore =
                     !isNamed
-                            || (saved.hosts().contains(host)
+                            || (hasOperatorPublished
+                                    && saved.hosts().contains(host)
                                     && !Collections.disjoint(
                                             origins(saved, host), origins(file, host)));
             if (isNamed && publishes) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -322,6 +323,22 @@ class SiteArgumentsTest {
 
         assertThat(isOpenToStrangers(start(LOCAL + " --observe"), "localhost")).isTrue();
         assertThat(isOpenToStrangers(start("FOLDER"), "localhost")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost:3000 --listen 0.0.0.0:9000, localhost:3000, localhost",
+        "a.example=localhost:3000, a.example=localhost:3000 --listen 127.0.0.1:8443, a.example"
+    })
+    void aSiteBecomesLocalAlthoughAnotherSiteKeepsItsPortsOpen(
+            String before, String after, String host) throws Exception {
+        start(before);
+        apply(new SiteEditor(active).add("docs.example", "localhost:4000").text());
+
+        Settings settings = start(after);
+
+        assertThat(isOpenToStrangers(settings, host)).isFalse();
+        assertThat(isOpenToStrangers(settings, "docs.example")).isTrue();
     }
 
     @Test
