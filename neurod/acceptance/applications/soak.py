@@ -34,6 +34,7 @@ from node import ORIGIN_PORT
 from system import BUILD, REPOSITORY, Failure, eventually, expect, expect_clean_logs, run
 
 VIOLATIONS = FAILED, LEAKED, PURGED = "failed responses", "leaked responses", "purged responses"
+PAGE_HITS, AUTOMATIC_PURGES = "pages from the cache", "edits purged automatically"
 DAY_SECONDS = 420
 EDIT_PAUSE_SECONDS = 60
 # G1 resizes a small heap in steps of tens of megabytes, so only the live heap can show a slow leak.
@@ -52,6 +53,9 @@ class WarmMagazine(DjangoMagazine):
 
 SITES = comparison.SITES | {WarmMagazine.key: WarmMagazine}
 SETTINGS = {WarmMagazine.key: {"preset": "generic", "stale-while-revalidate": "9h", "prefetch": "warm"}}
+WARM_SITES = {"wordpress", "ghost", WarmMagazine.key}
+# The flooded origin keeps working on requests that a node has given up, so it may see more than the nodes admit.
+MAX_FLOODED_PAGES = 2 * len(flood.ADDRESSES) * flood.MAX_REQUESTS
 
 
 def prepare(kinds):
@@ -70,22 +74,23 @@ def check(kinds, minutes, logs):
         try:
             soak.run()
         finally:
-            print("".join(f"\n{count:9,} {name}" for name, count in soak.counts.items()))
+            print("".join(f"\n{count:9,} {name}" for name, count in sorted(soak.counts.items())))
     for server in soak.servers:
         print(f"n{server.id} evicted {server.evicted:,} objects and rejected {server.rejected:,}")
     early_heap, late_heap = soak.live_heap
     print(f"Anonymous memory of n1: {max(soak.memory)} MiB at most")
     print(f"Live heap of n1: {early_heap:.1f} MiB after the first quarter, and {late_heap:.1f} MiB at the end")
+    print(f"Concurrent pages at the flooded origin: {soak.flooded.peak_pages} at most")
     expect_clean_logs(*logs.glob("n?.log"))
     expect(not any(soak.counts[name] for name in VIOLATIONS), f"some responses were wrong; see the logs in {logs}")
-    for name in ("hits", "edits purged automatically", "purges confirmed", "purges pending", "scrapers refused",
-                 "views during the flood"):
+    expect(soak.flooded.peak_pages <= MAX_FLOODED_PAGES, "the nodes let too many scrapers through at once")
+    for name in ("purges confirmed", "purges pending", "scrapers refused", "views during the flood"):
         expect(soak.counts[name], f"the run is inconclusive, because it had no {name}")
     for site in soak.sites:
-        origin = f":{site.application.port}"
-        expect(
-            "prefetch" not in site.settings or any(each.endswith(origin) for each in soak.refreshed),
-            f"the run is inconclusive, because no page of {site.host} was refreshed")
+        for name in (PAGE_HITS, AUTOMATIC_PURGES):
+            expect(soak.counts[f"{name} on {site.host}"], f"{site.host} had no {name}")
+        is_refreshed = any(origin.endswith(f":{site.application.port}") for origin in soak.refreshed)
+        expect(is_refreshed or site.application.key not in WARM_SITES, f"no page of {site.host} was refreshed")
     displaced = sum(server.evicted + server.rejected for server in soak.servers)
     expect(
         displaced >= MIN_DISPLACED and all(server.evicted for server in soak.servers),
@@ -232,6 +237,8 @@ class Site:
         visitor, oldest = self.visitors[click.person], dict(self.oldest)
         view = visitor.view(click.path + click.query, self.recordings.get((click.person.role, click.path)))
         self.score.add_view(click, view)
+        if view.page.is_hit:
+            self.soak.count(f"{PAGE_HITS} on {self.host}")
         if click.path in self.application.edited_pages and view.page.status == 200:
             node, edition = visitor.route.server.id, edition_of(view.page)
             if edition < oldest[node]:
@@ -246,7 +253,7 @@ class Site:
             editor = self.editor if self.edition % 2 else OriginVisitor(self.application, self.editor.cookies)
             self.application.edit(editor, edition_text(self.edition))
             if self.editor.saw_purge:
-                self.soak.count("edits purged automatically")
+                self.soak.count(f"{AUTOMATIC_PURGES} on {self.host}")
                 pending = set()
             else:
                 pending = eventually(self._purge, seconds=60)
@@ -274,7 +281,8 @@ class SlowPages(BaseHTTPRequestHandler):
 
     def do_GET(self):
         is_sheet = self.path.endswith(".css")
-        time.sleep(0 if is_sheet else flood.PAGE_SECONDS)
+        if not is_sheet:
+            self.server.render()
         with suppress(*NETWORK_ERRORS):
             self.send_response_only(200)
             self.send_header("Content-Type", "text/css" if is_sheet else "text/html")
@@ -295,9 +303,19 @@ class FloodedSite:
             "hosts": self.HOST, "origin": f"http://127.0.0.1:{port}", "http": "serve",
             "max-requests": flood.MAX_REQUESTS}
         origin = soak.enter_context(ThreadingHTTPServer(("127.0.0.1", port), SlowPages))
+        self.pages = self.peak_pages = 0
+        origin.render = self._render
         origin.socket.listen(128)
         threading.Thread(target=origin.serve_forever, daemon=True).start()
         soak.callback(origin.shutdown)
+
+    def _render(self):
+        with self.soak.lock:
+            self.pages += 1
+            self.peak_pages = max(self.peak_pages, self.pages)
+        time.sleep(flood.PAGE_SECONDS)
+        with self.soak.lock:
+            self.pages -= 1
 
     def send(self, node, source, method, path, headers):
         """Sends a request from the address `source` to the address `node`, and returns the status."""
