@@ -45,6 +45,7 @@ def check_readme(logs, record):
             record("local site", lambda: starts(node, quote(r"`(neurod localhost:3000)`"), SITE))
         with Node(logs / "generic.log") as node:
             record("any application", lambda: caches_home_page(node, quote(r"`(neurod [^`]* --preset generic)`")))
+            record("keeping it warm", lambda: keeps_warm(node, quote(r"^    (neuroctl site set .*)")))
         with Node(logs / "folder.log") as node:
             Path(node.home, "public").mkdir()
             Path(node.home, "public/index.html").write_text(PAGE)
@@ -91,6 +92,12 @@ def caches_home_page(node, command):
     # A page with a guessed lifetime is stored on its second request.
     responses = [Browser(SITE).get("/").expect(PAGE) for _ in range(3)]
     expect(responses[-1].is_hit, f"the third request was not a hit: {responses[-1]}")
+
+
+def keeps_warm(node, command):
+    node.shell(command)
+    configuration = node.shell("neuroctl config view")
+    expect("prefetch: warm" in configuration, f"the site is not kept warm:\n{configuration}")
 
 
 def serves_folder(node, command):
