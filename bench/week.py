@@ -6,7 +6,8 @@ for WordPress. They share a clock, which libfaketime moves ahead whenever they
 have nothing to do. Each node adds a few minutes to a week of a small blog.
 
 The script adds edits to those in the log, and each edit changes every page. The purge plugins
-of nginx and Varnish see all edits, and their warmers may spend the renders that a node spends.
+of nginx and Varnish see all edits. Their warmers also know the log's days before the replay, and
+may spend the renders that a node spends.
 
 The results are printed as a Markdown table. They exclude the first quarter of the replay, during
 which the caches fill.
@@ -60,13 +61,11 @@ QUIET_SECONDS = 1.5 * WAKE_UP_MILLIS / 1000
 MAX_WAIT_SECONDS = 5 * MINUTE
 # A warmer for nginx or Varnish refreshes a page at this age, shortly before it may no longer be served.
 WARMER_SECONDS = 10 * HOUR - 3 * MAX_STEP_SECONDS
-# It always refreshes this many of the best pages, even if it has to make up for those renders later.
-BEST_PAGES = 150
 # An editor saves a post at the first of these paths. The second stands for a scheduler, which bypasses the cache.
 SAVED, SCHEDULED = "/wp-admin/post.php", "/wp-cron.php"
 BASELINE, DEFAULT_NODE = "nginx, ten minutes", "NeuroCache by default"
 FILLER = "<p>This paragraph gives the page a realistic length.</p>" * 200
-CAMPAIGN_QUERY = r"\?((utm_\w+|gclid|fbclid)=[^&]*&?)+$"
+CAMPAIGN_QUERY = r"\?((utm_\w+|gclid|fbclid|ref)=[^&]*&?)+$"
 
 
 class Content:
@@ -192,9 +191,13 @@ class Cache:
 class Peer(Cache):
     """A conventional cache. Its subclasses launch the program, and purge it as a plugin would."""
 
-    def start(self, cleanup, clock, lifetime, grace=0, has_plugin=True, has_warmer=False, renders_of=None):
-        """Starts the cache. Beyond the best pages, its warmer may spend the renders of the row `renders_of`."""
-        self.has_plugin, self.has_warmer, self.renders_of = has_plugin, has_warmer, renders_of
+    def start(self, cleanup, clock, lifetime, grace=0, has_plugin=True, warm_pages=0, renders_of=None):
+        """Starts the cache.
+
+        Its warmer always refreshes the best `warm_pages`, even if it has to make up for those renders later. Beyond
+        them, it may spend the renders of the row `renders_of`.
+        """
+        self.has_plugin, self.warm_pages, self.renders_of = has_plugin, warm_pages, renders_of
         if grace:
             # Only the origin can limit how long nginx serves an expired page while it refreshes it.
             self.origin.page_headers = {"Cache-Control": f"s-maxage={lifetime}, stale-while-revalidate={grace}"}
@@ -209,7 +212,7 @@ class Peer(Cache):
         """Refreshes the pages that are purged or nearly too old, from the best one down, while renders are left."""
         oldest = self.origin.clock.seconds() - WARMER_SECONDS
         for rank, page in enumerate(ranking):
-            if rank >= BEST_PAGES and self.measured("renders") >= max_renders:
+            if rank >= self.warm_pages and self.measured("renders") >= max_renders:
                 return
             if self.origin.render_times.get(page, 0) < oldest:
                 self.receive(self.send("GET", page, {"X-Refresh": "1"}))
@@ -373,12 +376,15 @@ class Replay:
         ranking = [page for page, _ in self.popularity.most_common()]
         renders = {cache.name: cache.measured("renders") for cache in self.caches}
         for peer in self.peers:
-            if peer.has_warmer:
+            if peer.warm_pages:
                 peer.warm(ranking, renders[peer.renders_of] if peer.renders_of else 0)
 
-    def view(self, request):
+    def count_visit(self, request):
         weight = 1000 if request.is_person else 1 if access_log.ROBOT.search(request.user_agent) else 100
         self.popularity[cache_key(request.target)] += weight
+
+    def view(self, request):
+        self.count_visit(request)
         renders = [cache.origin.counts["renders"] for cache in self.caches]
         responses = self.get(self.caches, request, "document")
         if request.is_person:
@@ -440,13 +446,15 @@ def rows(options):
     """Returns the class and the settings of the cache in each selected row. The first row is the baseline."""
     # WordPress's forms may stop working on a page that is more than twelve hours old.
     long, refreshed = {"lifetime": 10 * HOUR}, {"lifetime": HOUR, "grace": 9 * HOUR}
-    same_renders = {"has_warmer": True, "renders_of": DEFAULT_NODE}
+    # The numbers of warm pages suit the blog that we report. Smaller ones waste renders on pages that people rarely open.
+    same_renders = {"renders_of": DEFAULT_NODE}
     peers = {
         "ten minutes": {"lifetime": 10 * MINUTE, "has_plugin": False},
+        "ten minutes and refreshes": {"lifetime": 10 * MINUTE, "grace": 10 * HOUR - 10 * MINUTE, "has_plugin": False},
         "purges and refreshes": refreshed,
-        f"purges and a warmer for {BEST_PAGES} pages": long | {"has_warmer": True},
-        "purges and a warmer with the node's renders": long | same_renders,
-        "purges, refreshes and a warmer with the node's renders": refreshed | same_renders,
+        "purges and a warmer for 200 pages": long | {"warm_pages": 200},
+        "purges and a warmer with the node's renders": long | same_renders | {"warm_pages": 400},
+        "purges, refreshes and a warmer with the node's renders": refreshed | same_renders | {"warm_pages": 300},
     }
     wordpress, generic = {"preset": "wordpress"}, {"preset": "generic"}
     nodes = {
@@ -490,8 +498,10 @@ def invent_edits(start, options):
 
 
 def select_requests(options):
+    """Returns the page requests before the replay, and the requests to replay."""
     requests = access_log.read(options.log)
     start = requests[0].time + options.first_day * DAY if requests else 0
+    history = [each for each in requests if each.time < start and each.kind == PAGE]
     requests = [each for each in requests
                 if 0 <= each.time - start < options.days * DAY and (options.files or each.kind != FILE)]
     if not requests:
@@ -500,16 +510,18 @@ def select_requests(options):
     requests = sorted([*requests, *added], key=lambda each: each.time)
     counts = Counter(each.kind for each in requests)
     print(f"Replaying {counts[PAGE]:,} page requests, {counts[FILE]:,} file requests and {counts[EDIT]:,} edits.")
-    return requests
+    return history, requests
 
 
 def run(options, cleanup):
-    requests = select_requests(options)
+    history, requests = select_requests(options)
     clock, content, caches = cleanup.enter_context(Clock()), Content(), []
     for name, (kind, settings) in rows(options).items():
         caches.append(kind(name, content, clock))
         caches[-1].start(cleanup, clock, **settings)
     replay = Replay(caches, content, clock)
+    for request in history:
+        replay.count_visit(request)
     replay.run(requests)
     print_table(caches)
     for node in replay.nodes:
