@@ -30,6 +30,8 @@ HEADERS = struct.Struct("!B8xB2x4s4sHH")
 MAX_READ_BYTES = IP_START + (64 << 10)
 # Python cannot relay single packets much faster than this.
 MAX_MEGABITS_WITHOUT_OFFLOADS = 200
+# This is the initial congestion window of Linux (RFC 6928).
+DEFAULT_INITIAL_PACKETS = 10
 
 
 class Shape(NamedTuple):
@@ -72,9 +74,9 @@ class Link(ExitStack):
         self.callback(self.process.join)
         self.callback(self.process.kill)
 
-    def use_congestion_control(self, algorithm):
-        """Selects the algorithm for new TCP connections over this link."""
-        ip(f"route replace {FAR} dev far congctl {algorithm}")
+    def use_congestion_control(self, algorithm, initial_packets=DEFAULT_INITIAL_PACKETS):
+        """Selects the algorithm and the initial window for new TCP connections over this link."""
+        ip(f"route replace {FAR} dev far congctl {algorithm} initcwnd {initial_packets}")
 
     def relay(self):
         seconds_per_byte, delay_seconds = 8e-6 / self.shape.megabits, self.shape.round_trip_ms / 2000

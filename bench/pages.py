@@ -8,7 +8,7 @@ docs/benchmarks/pages.md describes the pages and the servers' settings.
 
 With --download, the script instead measures the speed of one large download over a fast, long link.
 
-A run takes about ten minutes. The fonts come from web/node_modules, so run bin/build first.
+A run takes about twelve minutes. The fonts come from web/node_modules, so run bin/build first.
 
 On Debian: apt install chromium nginx nghttp2-client ngtcp2-client openssl iproute2 imagemagick brotli
                        libjs-bootstrap4 libjs-jquery
@@ -42,7 +42,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 import sites  # noqa: E402
 from launcher import ROOT, Program  # noqa: E402
-from link import FAR, Link, Shape  # noqa: E402
+from link import DEFAULT_INITIAL_PACKETS, FAR, Link, Shape  # noqa: E402
 
 LIBRARIES, FONTS = Path("/usr/share/javascript"), ROOT / "web/node_modules/@fontsource-variable"
 ASSETS = {
@@ -57,10 +57,13 @@ THEME = """
     @font-face { font-family: title; src: url(title.woff2); font-display: swap }
     body { font-family: text } h1 { font-family: title } img { max-width: 100%; height: auto }"""
 TEXT_TYPES = {"html": "text/html", "css": "text/css", "js": "text/javascript"}
-SERVERS = ["debian", "best", "node", "before"]
+SERVERS = ["debian", "common", "best", "node", "before"]
 PAGE_LINKS, DOWNLOAD_LINK, WARM_UP_LINK = [Shape(1.6, 150), Shape(10, 100)], Shape(1000, 100), Shape(1000, 0)
 QUEUE_MS = 200
 UNSENT_BYTES, UNLIMITED_UNSENT_BYTES = 16 << 10, (1 << 32) - 1
+BEST_INITIAL_PACKETS = 32
+# Debian's nginx.conf suggests this compression in its comments.
+COMMON_GZIP = "gzip on; gzip_vary on; gzip_comp_level 6; gzip_types text/css text/javascript;"
 BUFFER_BYTES = 64 << 20
 # Python has no names for this system call, which copies another process's file descriptor, and this socket option.
 PIDFD_GETFD, SO_RCVBUFFORCE = 438, 33
@@ -99,6 +102,9 @@ class Target:
 
     def __str__(self):
         return f"{self.server.name}, {self.protocol}"
+
+    def initial_packets(self):
+        return BEST_INITIAL_PACKETS if self.server.name == "best" else DEFAULT_INITIAL_PACKETS
 
     def set_up_host(self):
         """Applies the kernel setting that belongs to the best nginx, or removes it for any other server."""
@@ -219,6 +225,7 @@ def neurocache(server, directory, origin, host="localhost"):
 def start(options, cleanup, work, folder):
     """Starts the selected servers, and returns a target for each of their protocols."""
     setups = {"debian": partial(nginx, program=options.nginx, folder=folder, settings="gzip on;"),
+              "common": partial(nginx, program=options.nginx, folder=folder, settings=COMMON_GZIP),
               "best": partial(best_nginx, program=options.nginx, folder=folder),
               "node": partial(neurocache, directory=options.bin, origin=folder),
               "before": partial(neurocache, directory=options.before, origin=folder)}
@@ -323,9 +330,9 @@ def measure(options, shape, targets, measurement):
     """Returns each target's measurements over a link. The order is reversed in every other round."""
     results = {target: [] for target in targets}
     with Link(shape, QUEUE_MS) as link:
-        link.use_congestion_control(options.congestion)
         for number in range(options.rounds):
             for target in targets[::-1 if number % 2 else 1]:
+                link.use_congestion_control(options.congestion, target.initial_packets())
                 results[target].append(measurement(target))
     return results
 
