@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Measures what people and tools notice while scrapers flood an application, behind a node, nginx and HAProxy.
 
-    bench/flood.py [--scrapers none forged headless] [--load 4] [--seconds 180] [--port 31000]
+    bench/flood.py [--scrapers none forged headless] [--load 4] [--seconds 180] [--fronts REGEX]
 
 The application is a script whose five workers sleep instead of rendering, so all fronts can be measured at once.
 Each front has its own copy of the application and gets the same arrivals. Every visitor and every scraper has a new
 address in 127.0.0.0/8. Forged scrapers send the same headers as people, and headless ones also load files and follow
-refreshes. The script needs nginx, haproxy and 20 ports. Build the project first.
+refreshes. The script needs nginx, haproxy and 24 ports. Build the project first.
 """
 
 import argparse
@@ -23,7 +23,7 @@ from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from launcher import Node, Program, is_listening  # noqa: E402
+from launcher import NEUROD, Node, Program, is_listening  # noqa: E402
 
 WORKERS = 5
 BACKLOG = 511
@@ -68,13 +68,34 @@ http {
   }
 }
 """
+# The two limits on connections are those of the example in nginx's manual.
 COMMON_NGINX = NGINX % ("""
 + limit_req_zone $binary_remote_addr zone=rates:8m rate=5r/s;
 + limit_conn_zone $binary_remote_addr zone=connections:8m;
++ limit_conn_zone $server_port zone=site:1m;
 """, "", """
 + limit_req zone=rates burst=20 nodelay;
 + limit_conn connections 10;
++ limit_conn site 100;
 """, "")
+# This is enough for forged browsers. It does not stop a scraper that keeps cookies, or one that does not ask for HTML.
+SHORT_NGINX = NGINX % ("""
++ map "$request_method,$cookie_session$cookie_known,$cookie_proof,$http_accept" $kind {
++   "~^GET,,yes," newcomer;
++   "~^GET,,,text/html" stranger;
++ }
++ limit_conn_zone $kind zone=kinds:1m;
++ add_header Set-Cookie "known=yes; Path=/";
+""", "", """
++ limit_conn kinds 3;
++ error_page 503 @busy;
+""", """
++ location @busy {
++   add_header Set-Cookie "proof=yes; Path=/" always;
++   add_header Refresh 1 always;
++   return 503;
++ }
+""")
 EXPERT_NGINX = NGINX % ("""
 + map "$request_method,$cookie_session$cookie_known,$cookie_proof,$http_accept" $kind {
 +   "~^(POST|[A-Z]+,[^,])" "";
@@ -83,12 +104,12 @@ EXPERT_NGINX = NGINX % ("""
 +   default $http_user_agent;
 + }
 + map $status$cookie_proof $promotion { 200yes "known=yes; Path=/"; }
-+ map $http_cache_control $delay { "" 0; default 1; }
++ map $http_cache_control $delay { "" 0; default 3; }
 + limit_conn_zone $kind zone=kinds:1m;
 """, """
 + add_header Set-Cookie "known=yes; Path=/";
 """, """
-+ limit_conn kinds 3;
++ limit_conn kinds 4;
 + proxy_ignore_client_abort on;
 + add_header Set-Cookie $promotion;
 + error_page 503 @busy;
@@ -144,7 +165,8 @@ sites:
     http: serve
 """
 FRONTS = {
-    "nginx, limits per address": ("nginx", COMMON_NGINX),
+    "nginx, common limits": ("nginx", COMMON_NGINX),
+    "nginx, cookies only": ("nginx", SHORT_NGINX),
     "nginx, expert": ("nginx", EXPERT_NGINX),
     "HAProxy, expert": ("haproxy", EXPERT_HAPROXY),
     "node, default": ("node", NODE),
@@ -153,7 +175,7 @@ FRONTS = {
 
 
 @contextmanager
-def front(name, port):
+def front(name, port, neurod):
     """Runs a front on the given port. The application has the next port, and a node needs two more."""
     program, config = FRONTS[name]
     config = config.replace("\n+", "\n").replace("$FRONT", str(port)).replace("$ORIGIN", str(port + 1))
@@ -161,7 +183,7 @@ def front(name, port):
         file, log = Path(directory, "config"), Path(directory, "log")
         file.write_text(config)
         if program == "node":
-            server = Node("--slab-size", "64m", origins=config, ports=(port + 2, port + 3))
+            server = Node("--slab-size", "64m", origins=config, ports=(port + 2, port + 3), neurod=neurod)
         elif program == "nginx":
             server = Program("nginx", "-p", directory, "-c", file, "-e", "stderr", log=log)
         else:
@@ -329,7 +351,7 @@ class Traffic:
 
 
 def measure_front(name, port, scraper, options):
-    with front(name, port):
+    with front(name, port, options.bin / "neurod"):
         return asyncio.run(Traffic(port, scraper, options).run())
 
 
@@ -348,13 +370,15 @@ def main():
     parser.add_argument("--load", type=float, default=4, help="the scrapers' demand as a multiple of the capacity")
     parser.add_argument("--seconds", type=float, default=180, help="how long each kind of scraper is measured")
     parser.add_argument("--port", type=int, default=31000, help="the first of the ports")
+    parser.add_argument("--fronts", default="", metavar="REGEX", help="run only the matching fronts")
+    parser.add_argument("--bin", type=Path, default=NEUROD.parent, help="the directory that contains neurod")
     options = parser.parse_args()
     print("| scrapers | front | lines | first views: failed; p95 | later views | signed-in views | tools succeed |")
     print("|---" * 7 + "|")
     with ProcessPoolExecutor(len(FRONTS)) as pool:
         for scraper in options.scrapers:
             runs = {name: pool.submit(measure_front, name, options.port + 4 * index, scraper, options)
-                    for index, name in enumerate(FRONTS)}
+                    for index, name in enumerate(FRONTS) if re.search(options.fronts, name)}
             for name, run in runs.items():
                 *views, jobs = run.result().values()
                 succeeded = f"{len(jobs) - jobs.count(math.inf)} of {len(jobs)}"
