@@ -43,10 +43,10 @@ def failed_percent(front):
 def panels():
     """Returns the title, the subtitle, the label's format and the three values of each panel."""
     week = ["nginx, ten minutes", "nginx, purges and a warmer with the node's renders", "NeuroCache by default"]
-    flood = ["nginx, limits per address", "nginx, expert", "node, `max-requests: 5`"]
+    flood = ["nginx, common limits", "nginx, expert", "node, `max-requests: 5`"]
     return [
         ("Views that wait", "in a week with edits", "{:.0f}%", [*map(waiting_percent, week)]),
-        ("Largest paint", "on a slow phone link", "{:.1f} s", [*map(paint_seconds, ["debian, h2", "best, h2", "node, h2"])]),
+        ("Largest paint", "on a slow phone link", "{:.1f} s", [*map(paint_seconds, ["common, h2", "best, h2", "node, h2"])]),
         ("Views that fail", "in a flood of scrapers", "{:.0f}%", [*map(failed_percent, flood)]),
     ]
 
