@@ -373,7 +373,7 @@ def main():
     parser.add_argument("--fronts", default="", metavar="REGEX", help="run only the matching fronts")
     parser.add_argument("--bin", type=Path, default=NEUROD.parent, help="the directory that contains neurod")
     options = parser.parse_args()
-    print("| scrapers | front | lines | first views: failed; p95 | later views | signed-in views | tools succeed |")
+    print("| scrapers | proxy | lines | first views: failed; p95 | later views | signed-in views | tools succeed |")
     print("|---" * 7 + "|")
     with ProcessPoolExecutor(len(FRONTS)) as pool:
         for scraper in options.scrapers:

@@ -45,9 +45,9 @@ def panels():
     week = ["nginx, ten minutes", "nginx, purges and a warmer with the node's renders", "NeuroCache by default"]
     flood = ["nginx, common limits", "nginx, expert", "node, `max-requests: 5`"]
     return [
-        ("Views that wait", "in a week with edits", "{:.0f}%", [*map(waiting_percent, week)]),
+        ("Views that wait for the app", "in a WordPress week with edits", "{:.0f}%", [*map(waiting_percent, week)]),
         ("Largest paint", "on a slow phone link", "{:.1f} s", [*map(paint_seconds, ["common, h2", "best, h2", "node, h2"])]),
-        ("Views that fail", "in a flood of scrapers", "{:.0f}%", [*map(failed_percent, flood)]),
+        ("Views that fail", "in a flood of simple scrapers", "{:.0f}%", [*map(failed_percent, flood)]),
     ]
 
 
