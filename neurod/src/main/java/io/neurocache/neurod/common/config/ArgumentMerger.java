@@ -153,8 +153,9 @@ final class ArgumentMerger {
                                         !isNamedBy(arguments, host)
                                                 && !isNamedBy(previous, host)
                                                 && !saved.hasLocalRestriction(host));
-        file = new ListenerMerger(saved, previous, arguments).merge(file, hasOtherPublicSites);
-        keepLocalSitesLocal();
+        var listeners = new ListenerMerger(saved, previous, arguments);
+        file = listeners.merge(file, hasOtherPublicSites);
+        keepLocalSitesLocal(listeners);
         mergeAcme(hasOtherPublicSites);
         return new Merged(file.text(), List.copyOf(dropped));
     }
@@ -372,19 +373,19 @@ final class ArgumentMerger {
 
     /**
      * Restricts the sites that would become public only because all sites share the listeners, and
-     * lifts that restriction from a site that the arguments publish.
+     * lifts that restriction from a site that the arguments publish. Only a site that the new
+     * arguments neither move nor point to another origin is left as the operator has set it.
      */
-    private void keepLocalSitesLocal() {
+    private void keepLocalSitesLocal(ListenerMerger listeners) {
         boolean wasPublic = !ListenerMerger.areLocal(saved);
         boolean isPublic = !ListenerMerger.areLocal(file);
-        boolean publishes = !ListenerMerger.areLocal(arguments);
-        // A named site stays public only if the operator, rather than a command, has published it.
-        boolean hasOperatorPublished = ListenerMerger.areLocal(previous);
+        boolean publishes = listeners.argumentsPublish(file);
         for (String host : file.hosts()) {
             boolean isNamed = isNamedBy(arguments, host);
             boolean isAsBefore =
                     !isNamed
-                            || (hasOperatorPublished
+                            || (listeners.argumentsAreUnchanged()
+                                    && isNamedBy(previous, host)
                                     && saved.hosts().contains(host)
                                     && !Collections.disjoint(
                                             origins(saved, host), origins(file, host)));

@@ -120,6 +120,23 @@ final class ListenerMerger {
                 file.root(), LISTEN, merged.stream().map(Entry::text).toList().toString());
     }
 
+    /** Returns whether the new arguments have the same listeners as the previous ones. */
+    boolean argumentsAreUnchanged() {
+        return named.equals(previous);
+    }
+
+    /**
+     * Returns whether the new arguments mean their sites for everyone who can reach the listeners
+     * of the merged file. One address on a private network does not justify a port on all
+     * interfaces.
+     */
+    boolean argumentsPublish(SiteEditor file) {
+        List<Entry> remote =
+                listeners(file).stream().filter(each -> !each.address.isLoopback()).toList();
+        return named.stream().anyMatch(each -> each.address.isWildcard())
+                || (!remote.isEmpty() && remote.stream().allMatch(each -> each.isAmong(named)));
+    }
+
     /** Returns whether all of a file's listeners are on loopback. */
     static boolean areLocal(SiteEditor file) {
         return listeners(file).stream().allMatch(each -> each.address.isLoopback());

@@ -327,18 +327,32 @@ class SiteArgumentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "localhost:3000 --listen 0.0.0.0:9000, localhost:3000, localhost",
-        "a.example=localhost:3000, a.example=localhost:3000 --listen 127.0.0.1:8443, a.example"
+        "localhost, localhost:3000 --listen 0.0.0.0:9000, localhost:3000",
+        "a.example, a.example=localhost:3000, a.example=localhost:3000 --listen 127.0.0.1:8443",
+        "localhost, a.example=localhost:3000, localhost:5000 --listen 10.0.0.5:8088",
+        "localhost, a.example=localhost:3000, localhost:5000;localhost:5000 --listen 10.0.0.5:8088",
+        "a.example, a.example=localhost:3000, localhost:5000;a.example=localhost:3000 --listen"
+                + " 127.0.0.1:8443"
     })
-    void aSiteBecomesLocalAlthoughAnotherSiteKeepsItsPortsOpen(
-            String before, String after, String host) throws Exception {
-        start(before);
+    void aCommandDoesNotPublishItsSiteOnThePortsOfOtherSites(
+            String host, String first, String later) throws Exception {
+        Settings settings = start(first);
         apply(new SiteEditor(active).add("docs.example", "localhost:4000").text());
 
-        Settings settings = start(after);
+        for (String command : later.split(";", -1)) {
+            settings = start(command);
+        }
 
         assertThat(isOpenToStrangers(settings, host)).isFalse();
         assertThat(isOpenToStrangers(settings, "docs.example")).isTrue();
+    }
+
+    @Test
+    void aSiteIsOpenOnTheOnlyAddressThatTheNodeListensOn() throws Exception {
+        start(LOCAL);
+
+        assertThat(isOpenToStrangers(start(LOCAL + " --listen 10.0.0.5:8088"), "localhost"))
+                .isTrue();
     }
 
     @Test
