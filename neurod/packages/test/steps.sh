@@ -34,6 +34,17 @@ has_voters() {
   grep -q "^Healthy: $1 of $1" <<<"$status" && ! grep -q ' learner ' <<<"$status"
 }
 
+# loads_models FUNCTION: calls a function with each page's URL until it prints that the models are loaded. Only the
+# node that owns a page makes a forecast for it.
+loads_models() {
+  local page
+  for page in {0..19}; do
+    if prints 'loaded the shipped models' "$1" "https://example.com/$page.txt"; then return; fi
+  done
+  echo "no forecast has loaded the models" >&2
+  return 1
+}
+
 # start_load ADDRESS PORT [CA-FILE]: starts sending requests for example.com in the background.
 start_load() {
   python3 "$tests/load.py" "$@" >>load.log &
