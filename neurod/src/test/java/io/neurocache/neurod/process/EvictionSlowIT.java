@@ -3,9 +3,11 @@ package io.neurocache.neurod.process;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -137,9 +139,19 @@ class EvictionSlowIT {
             assertThat(node.metric("evictions")).isGreaterThan(OBJECTS / 8);
             long there = node.metric("objects");
             assertTrue(there > 60, there + " objects");
+            // The next process would count an eviction that is not in the catalog yet as a loss.
+            node.await(() -> catalogSize(node) == there, "the evictions are reported");
             node.stop();
             assertThat(node.complaints()).isEmpty();
         }
+    }
+
+    private static int catalogSize(NeurodProcess node) {
+        return assertDoesNotThrow(() ->
+                new ObjectMapper()
+                        .readTree(node.get("/admin/top?limit=" + OBJECTS).body())
+                        .get("objects")
+                        .size());
     }
 
     private static NeurodProcess start(Path data, String policy) throws Exception {
