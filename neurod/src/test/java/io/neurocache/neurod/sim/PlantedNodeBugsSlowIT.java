@@ -2,6 +2,8 @@ package io.neurocache.neurod.sim;
 
 import io.neurocache.cluster.sim.PlantedBugs;
 import io.neurocache.cluster.sim.QuietLogs;
+import io.neurocache.cluster.sim.SimHost;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Checks that the simulation of whole nodes finds each {@link NodeBug} and {@link PrivacyBug}. */
 @ExtendWith(QuietLogs.class)
 @ResourceLock(QuietLogs.LOCK)
+@MayLogError(SimHost.CORRUPT_LOG)
 class PlantedNodeBugsSlowIT {
     @TestFactory
     Stream<DynamicTest> detectsThePlantedBug() throws IOException {

@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A host with a disk, a clock and, most of the time, a running server. Single-threaded. */
 public final class SimHost implements ClusterListener {
+    /**
+     * Identifies the error with which a server stops if its log is corrupt. A test may allow that
+     * error, because the simulation itself fails unless it has damaged the server's disk.
+     */
+    public static final String CORRUPT_LOG = "restart the node to repair it";
+
     private static final int STREAM = 64;
     private static final int MAX_TRACED = 200;
     private static final int MAX_NEXT_CHANGES = 3;
@@ -592,7 +598,7 @@ public final class SimHost implements ClusterListener {
 
     @Override
     public void failed(String message) {
-        if (isDamagedInUse && message.contains("restart the node to repair it")) {
+        if (isDamagedInUse && message.contains(CORRUPT_LOG)) {
             // Restart the server, as systemd would.
             world.after(0, this::restart);
         } else if (process != null && process.isAlive()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.Seeds;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * seed produces the same run every time, which is what makes a failure repeatable.
  */
 @ExtendWith(QuietLogs.class)
+@MayLogError(SimHost.CORRUPT_LOG)
 public abstract class SimulationSeries {
 
     /** Runs the simulation of a seed; throws if an invariant is violated. */
