@@ -197,7 +197,8 @@ record ConfigApi(
     static String edit(String text, Query query) {
         String email = query.text("acme");
         // The listeners come first, because they decide whether a new site redirects to HTTPS.
-        SiteEditor file = email.isEmpty() ? new SiteEditor(text) : new SiteEditor(text).withHttps();
+        SiteEditor current = new SiteEditor(text);
+        SiteEditor file = email.isEmpty() ? current : current.withHttps(query.text("site"));
         if (query.values().containsKey("site")) {
             List<String> paths = query.text("path").lines().toList();
             for (String key : query.text("unset").lines().toList()) {

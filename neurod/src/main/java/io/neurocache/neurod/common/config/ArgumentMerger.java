@@ -37,7 +37,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  *   <li>A new host starts as a copy of the saved site with the same origin, so that no name of an
  *       application lacks its access rules. When a site goes public or stops being public, the copy
  *       replaces the original.
- *   <li>A site that no command names stays as public or as local as it was.
+ *   <li>A site that the command does not name never becomes reachable on a new address.
  *   <li>A site with a new origin loses its preset and the settings that widen sharing, because they
  *       could leak the pages of another application.
  * </ul>
@@ -372,14 +372,14 @@ final class ArgumentMerger {
     }
 
     /**
-     * Restricts the sites that would become public only because all sites share the listeners, and
-     * lifts that restriction from a site that the arguments publish. Only a site that the new
-     * arguments neither move nor point to another origin is left as the operator has set it.
+     * Restricts each site that the shared listeners would serve on an address that is not meant for
+     * it, and lifts that restriction from a site that the arguments publish. A site is meant for
+     * the saved addresses unless the arguments move it or point it to another origin.
      */
     private void keepLocalSitesLocal(ListenerMerger listeners) {
         boolean wasPublic = !ListenerMerger.areLocal(saved);
         boolean isPublic = !ListenerMerger.areLocal(file);
-        boolean publishes = listeners.argumentsPublish(file);
+        boolean publishes = isPublic && !ListenerMerger.reachesBeyond(file, arguments);
         for (String host : file.hosts()) {
             boolean isNamed = isNamedBy(arguments, host);
             boolean isAsBefore =
@@ -391,7 +391,9 @@ final class ArgumentMerger {
                                             origins(saved, host), origins(file, host)));
             if (isNamed && publishes) {
                 file = file.withoutLocalRestriction(host);
-            } else if (isPublic && !(wasPublic && isAsBefore)) {
+            } else if (isAsBefore) {
+                file = file.keptOffNewAddresses(host, saved);
+            } else if (ListenerMerger.reachesBeyond(file, arguments)) {
                 file = file.withLocalRestriction(host);
             }
         }

@@ -126,15 +126,20 @@ final class ListenerMerger {
     }
 
     /**
-     * Returns whether the new arguments mean their sites for everyone who can reach the listeners
-     * of the merged file. One address on a private network does not justify a port on all
-     * interfaces.
+     * Returns whether {@code file} accepts remote clients on an address on which {@code other} does
+     * not. A wildcard includes every address. Ports are ignored, because the node cannot know which
+     * of them a firewall blocks.
      */
-    boolean argumentsPublish(SiteEditor file) {
-        List<Entry> remote =
-                listeners(file).stream().filter(each -> !each.address.isLoopback()).toList();
-        return named.stream().anyMatch(each -> each.address.isWildcard())
-                || (!remote.isEmpty() && remote.stream().allMatch(each -> each.isAmong(named)));
+    static boolean reachesBeyond(SiteEditor file, SiteEditor other) {
+        List<HostPort> known = listeners(other).stream().map(Entry::address).toList();
+        Predicate<HostPort> isKnown =
+                address ->
+                        known.stream()
+                                .anyMatch(each ->
+                                        each.isWildcard() || each.host().equals(address.host()));
+        return listeners(file).stream()
+                .map(Entry::address)
+                .anyMatch(address -> !address.isLoopback() && !isKnown.test(address));
     }
 
     /** Returns whether all of a file's listeners are on loopback. */

@@ -75,12 +75,46 @@ public record SiteEditor(String text) {
 
     /**
      * Adds listeners on ports 80 and 443 if the sites could otherwise only be reached over plain
-     * HTTP. The existing listeners stay, and a default site that was local stays local.
+     * HTTP. The existing listeners stay, and the other sites are {@linkplain #keptOffNewAddresses
+     * kept off the new addresses}.
+     *
+     * @param published a host of the site that is meant to become public, or an empty string. The
+     *     default site does not count, because it has no name for a certificate.
      */
-    public SiteEditor withHttps() {
-        boolean isLocal = plainListeners().isPresent() && ListenerMerger.areLocal(this);
-        return (isLocal && hasOwnSite(HostMap.ANY) ? withLocalRestriction(HostMap.ANY) : this)
-                .withPublicPorts();
+    public SiteEditor withHttps(String published) {
+        SiteEditor file = withPublicPorts();
+        if (file.equals(this)) {
+            return this;
+        }
+        List<String> exempt =
+                published.equals(HostMap.ANY)
+                        ? List.of()
+                        : hostsOfSite(published.toLowerCase(Locale.ROOT));
+        for (String host : hosts()) {
+            file = exempt.contains(host) ? file : file.keptOffNewAddresses(host, this);
+        }
+        return file;
+    }
+
+    /**
+     * Prevents this file's listeners from publishing a site as a side effect. A site that was on
+     * loopback gets an {@code allow} list, which locks nobody out. Any other address may be public
+     * or belong to a VPN, so the operator has to decide.
+     *
+     * @param before the file with the listeners that were chosen for the site
+     * @throws IllegalArgumentException if the operator has to decide
+     */
+    SiteEditor keptOffNewAddresses(String host, SiteEditor before) {
+        if (!ListenerMerger.reachesBeyond(this, before) || has(settings(host), ALLOW)) {
+            return this;
+        }
+        Check.argument(
+                ListenerMerger.areLocal(before),
+                "all sites share the listeners, so the site "
+                        + host
+                        + " would be served on a new address; give it an allow list first, or add"
+                        + " the address under listen with neuroctl config edit");
+        return withLocalRestriction(host);
     }
 
     /**

@@ -347,6 +347,53 @@ class SiteArgumentsTest {
         assertThat(isOpenToStrangers(settings, "docs.example")).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:8443, 0.0.0.0:443, false",
+        "10.0.0.5:8443, 10.0.0.5:9443, true",
+        "10.0.0.5:8443, 127.0.0.1:9443, true",
+        "0.0.0.0:8443, 203.0.113.7:443, true"
+    })
+    void aCommandDoesNotPublishOtherSitesOnNewAddresses(String first, String second, boolean isOpen)
+            throws Exception {
+        start("wiki.example=localhost:4000 --listen " + first);
+
+        Settings settings = start("shop.example=localhost:3000 --listen " + second);
+
+        assertThat(isOpenToStrangers(settings, "wiki.example")).isEqualTo(isOpen);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.5:8443, 0.0.0.0:443",
+        "10.0.0.5:8443, 203.0.113.7:443",
+        "203.0.113.7:443, 203.0.113.8:443"
+    })
+    void theOperatorDecidesWhetherARemoteSiteMovesToANewAddress(String first, String second)
+            throws Exception {
+        start("wiki.example=localhost:4000 --listen " + first);
+        String shop = "shop.example=localhost:3000 --listen " + second;
+
+        assertThatThrownBy(() -> read(shop))
+                .hasMessageContaining("wiki.example would be served on a new address");
+        assertThat(isOpenToStrangers(start("wiki.example=localhost:4000 " + shop), "wiki.example"))
+                .isTrue();
+    }
+
+    @Test
+    void aSecondPortOnTheSameAddressDoesNotCloseASite() throws Exception {
+        start("shop.example=localhost:3000 --listen 203.0.113.7:443");
+        apply(
+                """
+                listen: [{ https: "203.0.113.7:443" }, { http: "203.0.113.7:80" }]
+                sites: { shop.example: "localhost:3000" }
+                """);
+
+        Settings settings = start("shop.example=localhost:3001 --listen 203.0.113.7:443");
+
+        assertThat(isOpenToStrangers(settings, "shop.example")).isTrue();
+    }
+
     @Test
     void aSiteIsOpenOnTheOnlyAddressThatTheNodeListensOn() throws Exception {
         start(LOCAL);

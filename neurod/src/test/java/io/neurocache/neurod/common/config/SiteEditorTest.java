@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -292,13 +293,43 @@ class SiteEditorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"127.0.0.1:8088, true", "0.0.0.0:8088, false"})
-    void publicPortsLeaveALocalDefaultSiteLocal(String address, boolean isRestricted) {
-        String text = "sites: { '*': b }\nlisten: [{ http: '" + address + "' }]";
+    @CsvSource({
+        "127.0.0.1:8088, '', '*,a,b,c'",
+        "127.0.0.1:8088, B, '*,a'",
+        "127.0.0.1:8088, *, '*,a,b,c'",
+        "0.0.0.0:8088, a, ''"
+    })
+    void publicPortsPublishOnlyTheChosenSite(String address, String chosen, String restricted) {
+        String text =
+                """
+                listen: [{ http: '%s' }]
+                sites: [{ hosts: '*', origin: 81 }, { hosts: a, origin: 82 }, { hosts: [b, c], origin: 83 }]
+                """
+                        .formatted(address);
 
-        String edited = new SiteEditor(text).withHttps().text();
+        SiteEditor edited = new SiteEditor(text).withHttps(chosen);
 
-        assertEquals(isRestricted, edited.contains("allow: [\"127.0.0.0/8\""), edited);
+        assertThat(edited.hosts().stream().filter(edited::hasLocalRestriction))
+                .containsExactlyElementsOf(
+                        restricted.isEmpty() ? List.of() : List.of(restricted.split(",", -1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.5:8088", "203.0.113.7:8088"})
+    void publicPortsNeitherPublishNorCloseASiteOnOneAddress(String address) {
+        var file = new SiteEditor("listen: [{ http: '" + address + "' }]\nsites: { a: 81, b: 82 }");
+
+        assertThatThrownBy(() -> file.withHttps("a"))
+                .hasMessageContaining("b would be served on a new address");
+        assertThat(file.set("b", List.of(), "allow=10.0.0.0/8").withHttps("a").text())
+                .contains("https: 443")
+                .doesNotContain("127.0.0.0/8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"# Our sites\n", "listen: [{ https: '${PORT}' }]\nsites: { a: 81 }"})
+    void aFileThatNeedsNoPortsStaysAsItIs(String text) {
+        assertEquals(text, new SiteEditor(text).withHttps("").text());
     }
 
     @Test
@@ -330,7 +361,7 @@ class SiteEditorTest {
                     '' | ''
                     """)
     void listenersAreAddedOnlyIfNothingProvidesHttps(String before, String after) {
-        assertEquals(after, new SiteEditor(before).withHttps().text());
+        assertEquals(after, new SiteEditor(before).withHttps("").text());
     }
 
     @Test
