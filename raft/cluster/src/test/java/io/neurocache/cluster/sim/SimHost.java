@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** A host with a disk, a clock and, most of the time, a running server. Single-threaded. */
 public final class SimHost implements ClusterListener {
     /**
-     * Identifies the error with which a server stops if its log is corrupt. A test may allow that
-     * error, because the simulation itself fails unless it has damaged the server's disk.
+     * Identifies the error with which a server stops if its log or its key table is corrupt. A test
+     * may allow that error, because the simulation itself fails unless it has damaged the server's
+     * disk.
      */
     public static final String CORRUPT_LOG = "restart the node to repair it";
 
