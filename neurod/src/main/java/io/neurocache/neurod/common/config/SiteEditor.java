@@ -113,7 +113,7 @@ public record SiteEditor(String text) {
                 "all sites share the listeners, so the site "
                         + host
                         + " would be served on a new address; give it an allow list first, or add"
-                        + " the address under listen with neuroctl config edit");
+                        + " the address under listen with neuroctl config apply");
         return withLocalRestriction(host);
     }
 
