@@ -647,16 +647,21 @@ class PeersIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, site/a, \"e\"", "true, site/a, \"e\"", "false, site/a.js, W/\"e\""})
-    void theOriginResumesTheBodyOfAFailedPeer(boolean isPrefetch, String key, String tag)
-            throws Exception {
+    @CsvSource({
+        "false, site/a, \"e\", Cache-Control: max-age=600",
+        "true, site/a, \"e\", Cache-Control: max-age=600",
+        "false, site/a.js, W/\"e\", Cache-Control: max-age=600",
+        "false, site/a.js, \"e\", Cache-Control: private"
+    })
+    void theOriginResumesTheBodyOfAFailedPeer(
+            boolean isPrefetch, String key, String tag, String lifetime) throws Exception {
         String half = "x".repeat(1 << 20);
         CountDownLatch halfway = new CountDownLatch(1);
         CountDownLatch dead = new CountDownLatch(1);
         try (FakeOrigin slow =
                 FakeOrigin.start(
                         FakeOrigin.each((request, with) ->
-                                half(request, with, tag, half, halfway, dead)))) {
+                                half(request, with, tag, lifetime, half, halfway, dead)))) {
             for (EdgeRig rig : rigs) {
                 rig.edge().replaceRoutes(EdgeRig.routes(slow.address()));
             }
@@ -697,6 +702,7 @@ class PeersIT {
             Conversation.Request request,
             Conversation with,
             String tag,
+            String lifetime,
             String half,
             CountDownLatch halfway,
             CountDownLatch dead)
@@ -708,7 +714,7 @@ class PeersIT {
             with.send(
                     FakeOrigin.lines(
                             "HTTP/1.1 206 Partial Content",
-                            "Cache-Control: max-age=600",
+                            lifetime,
                             "ETag: " + tag,
                             "Content-Type: text/javascript",
                             "Content-Range: bytes %d-%d/%d".formatted(from, all - 1, all),
@@ -720,7 +726,7 @@ class PeersIT {
         with.send(
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
-                        "Cache-Control: max-age=600",
+                        lifetime,
                         "ETag: " + tag,
                         "Content-Type: text/javascript",
                         "Content-Length: " + all,

@@ -27,6 +27,7 @@ import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StaleIfError;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -369,9 +370,10 @@ final class ResponseRules {
         return new ResponsePlan(
                 handOver(reason, request, received, facts),
                 decision,
-                // Resuming would repeat the visitor's request for a response that is meant only for
-                // that visitor.
-                request.terms().isImpersonal() || reason == Reason.OVER_ALLOWANCE);
+                // Resuming repeats the visitor's request, which is harmless only for a file.
+                request.terms().isImpersonal()
+                        || reason == Reason.OVER_ALLOWANCE
+                        || StaticFiles.isStatic(request.key(), received.head().fields()));
     }
 
     /** Decides whether a response that is not stored can answer the initiator. */

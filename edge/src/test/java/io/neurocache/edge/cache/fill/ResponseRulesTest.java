@@ -46,6 +46,8 @@ class ResponseRulesTest {
 
     private enum Given {
         READ_AHEAD,
+        FILE,
+        GUESSED,
         SIGNED_IN,
         CONDITIONAL,
         OTHER_VERSION,
@@ -154,6 +156,26 @@ class ResponseRulesTest {
         assertThat(step.isDoubted()).isEqualTo(isDoubted);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // given, header, whether the next upstream may continue the body
+        "FROM_PEER, , true",
+        "FROM_PEER GUESSED, , false",
+        "FROM_PEER GUESSED OWN, , true",
+        "FROM_PEER GUESSED FILE, , false",
+        "FROM_PEER, Cache-Control: private, false",
+        "FROM_PEER FILE, Cache-Control: private, true",
+        "FROM_PEER FILE SIGNED_IN, Cache-Control: private, true",
+    })
+    void aVisitorsRequestContinuesOnlyWhatItCannotSpoil(
+            String given, @Nullable String header, boolean mayResume) {
+        var fill = new Situation(Stream.of(given.split(" ")).map(Given::valueOf).toList());
+
+        ResponsePlan plan = ResponseRules.decide(fill.request(), fill.response(200, header), fill);
+
+        assertThat(plan.mayResume()).isEqualTo(mayResume);
+    }
+
     @Test
     void aLargeGuessThatCannotBeSlicedIsDropped() {
         var guess = new Situation(List.of(Given.READ_AHEAD));
@@ -186,10 +208,11 @@ class ResponseRulesTest {
                     given.contains(Given.SIGNED_IN)
                             ? Fields.of("Cookie", "session=1")
                             : Fields.EMPTY;
-            var head = new RequestHead("GET", "https", "example.com", "/a", fields);
-            String key = given.contains(Given.FOR_SLICE) ? SLICE.key(KEY) : KEY;
+            String extension = given.contains(Given.FILE) ? ".png" : "";
+            var head = new RequestHead("GET", "https", "example.com", "/a" + extension, fields);
+            String key = given.contains(Given.FOR_SLICE) ? SLICE.key(KEY) : KEY + extension;
             return new FillRequest(
-                    new ClientRequest(head, key, "/a", null, Visitor.none("https")),
+                    new ClientRequest(head, key, head.target(), null, Visitor.none("https")),
                     given.contains(Given.OWN)
                             ? new OwnRequest(Purpose.REPLACEMENT, List.of())
                             : given.contains(Given.READ_AHEAD)
@@ -207,7 +230,15 @@ class ResponseRulesTest {
         }
 
         ResponseRules.Received response(int status, @Nullable String header) {
-            Fields.Builder fields = Fields.builder().add("Cache-Control", "max-age=60");
+            Fields.Builder fields =
+                    given.contains(Given.GUESSED)
+                            ? Fields.builder()
+                                    .add("Date", "Wed, 01 Jan 2020 00:00:00 GMT")
+                                    .add("Last-Modified", "Tue, 01 Jan 2019 00:00:00 GMT")
+                            : Fields.builder().add("Cache-Control", "max-age=60");
+            if (given.contains(Given.FILE)) {
+                fields.add("Content-Type", "image/png");
+            }
             if (header != null) {
                 String[] parts = header.split(": ", 2);
                 fields.add(parts[0], parts[1].replace("SLICE_TAG", SLICE.tag()));
