@@ -34,7 +34,7 @@ jobs:
           cache: maven
       - uses: actions/setup-node@v4
         with:
-          node-version: "22"
+          node-version: "26"
           cache: npm
           cache-dependency-path: web/package-lock.json
       - run: .ci/run ${{ matrix.kind }}

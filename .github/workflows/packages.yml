@@ -33,7 +33,7 @@ jobs:
           java-version: "25"
       - uses: actions/setup-node@v4
         with:
-          node-version: "22"
+          node-version: "26"
       - uses: azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1
       - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
         with:
@@ -62,7 +62,7 @@ jobs:
           java-version: "25"
       - uses: actions/setup-node@v4
         with:
-          node-version: "22"
+          node-version: "26"
       - run: .ci/run
 
   # This job has permission to publish, so it runs no third-party actions. The runner provides Helm.

@@ -2,8 +2,7 @@ import { isObject, jsonOrNull, parseLines, type WireEvent } from "./wire";
 
 /** The result of a request to the node. Errors are returned instead of thrown. */
 export type Outcome<T> =
-    | { ok: true; value: T }
-    | { ok: false; status: number; code: string; message: string };
+    { ok: true; value: T } | { ok: false; status: number; code: string; message: string };
 
 /** The status that is reported when no response was received. */
 const NO_RESPONSE = 0;

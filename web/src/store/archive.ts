@@ -69,7 +69,7 @@ export async function withEarlier(
     let to = Number(next.get("to"));
     const from = to - spanMs;
     const all = [...latest];
-    for (let page = latest; spanMs > 0 && page.length >= FLAGS; ) {
+    for (let page = latest; spanMs > 0 && page.length >= FLAGS;) {
         to = Math.floor(Math.min((page.at(-1)?.since ?? 0) - 1, to - spanMs / PARTS));
         if (to <= from) break;
         next.set("to", String(to));
