@@ -43,74 +43,71 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries -->
-    <!-- Netty stays at 4.2.18 because the native jars for 4.2.19 and 4.2.20 are missing from Maven Central.
-         Upgrade once they are available. -->
     <acme4j.version>4.0.0</acme4j.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <tcnative.version>2.0.84.Final</tcnative.version>
+    <netty.version>4.2.22.Final</netty.version>
     <brotli4j.version>1.24.0</brotli4j.version>
     <caffeine.version>3.3.1</caffeine.version>
     <!-- Upgrade these three versions together. Newer DJL engines require a pytorch-jni version that is not in
          Maven Central, and try to download it at run time. -->
-    <djl.version>0.35.1</djl.version>
+    <djl.version>0.36.0</djl.version>
     <pytorch.version>2.7.1</pytorch.version>
-    <pytorch-jni.version>2.7.1-0.35.1</pytorch-jni.version>
+    <pytorch-jni.version>2.7.1-0.36.0</pytorch-jni.version>
     <commons-codec.version>1.23.0</commons-codec.version>
-    <spring-security.version>7.2.0</spring-security.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <spring-security.version>7.2.1</spring-security.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <logback.version>1.6.6</logback.version>
-    <!-- ONNX Runtime stays at 1.28.0 because 1.29.0 adds a telemetry client. That client runs blkid in a
-         shell, and parses the command line with a recursive regular expression that overflows the stack on
-         long input. -->
+    <logback.version>1.6.10</logback.version>
+    <!-- ONNX Runtime stays at 1.28.0 because later versions contain a client that sends telemetry to
+         Microsoft. -->
     <onnxruntime.version>1.28.0</onnxruntime.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
+    <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <snakeyaml.version>2.7</snakeyaml.version>
 
     <!-- Tests -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <!-- jqwik is pinned because later versions change how properties are discovered. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jmh.version>1.37</jmh.version>
+    <!-- JUnit stays at 5.x because jqwik 1.9.3 is built for that version's test platform. -->
     <junit.version>5.14.4</junit.version>
     <flupke.version>0.9.4</flupke.version>
+    <!-- kwik 0.10.9 depends on a version of agent15 that is not in Maven Central. -->
     <kwik.version>0.10.8</kwik.version>
     <!-- The validator stays at 2.x because 3.x requires Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
 
     <!-- Build -->
-    <checkstyle.version>14.5.0</checkstyle.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <spotless.version>3.11.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <exec-maven.version>3.7.0</exec-maven.version>
     <maven-checkstyle.version>3.6.0</maven-checkstyle.version>
     <maven-clean.version>3.5.0</maven-clean.version>
     <maven-compiler.version>3.16.0</maven-compiler.version>
     <maven-dependency.version>3.11.0</maven-dependency.version>
-    <maven-enforcer.version>3.7.0</maven-enforcer.version>
+    <maven-enforcer.version>3.8.0</maven-enforcer.version>
     <maven-jar.version>3.5.1</maven-jar.version>
     <maven-resources.version>3.5.0</maven-resources.version>
-    <maven-surefire.version>3.6.1</maven-surefire.version>
+    <maven-surefire.version>3.7.0</maven-surefire.version>
     <maven-assembly.version>3.8.0</maven-assembly.version>
-    <maven-toolchains.version>3.2.0</maven-toolchains.version>
-    <jacoco.version>0.8.15</jacoco.version>
-    <spotbugs-plugin.version>4.10.3.0</spotbugs-plugin.version>
-    <spotbugs.version>4.10.4</spotbugs.version>
-    <pitest.version>1.30.0</pitest.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <spotbugs-plugin.version>4.10.5.0</spotbugs-plugin.version>
+    <spotbugs.version>4.10.5</spotbugs.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
-    <build-helper.version>3.6.1</build-helper.version>
+    <build-helper.version>3.9.1</build-helper.version>
     <jdeb.version>1.15</jdeb.version>
-    <maven-antrun.version>3.1.0</maven-antrun.version>
+    <maven-antrun.version>3.2.0</maven-antrun.version>
 
     <!-- The directory of the unpacked release, which the scripts in bin/ run from. Each program's module
          installs its own files there. -->
@@ -528,6 +525,25 @@
         <version>${maven-enforcer.version}</version>
         <executions>
           <execution>
+            <id>check-tools</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <message>The build needs JDK ${jdk.release}. Run ./mvnw, which finds or downloads it.</message>
+                  <version>[${jdk.release},)</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <message>The build needs Maven 3.10. Run ./mvnw, which downloads it.</message>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
             <id>enforce</id>
             <phase>${lint.phase}</phase>
             <goals>
@@ -535,9 +551,6 @@
             </goals>
             <configuration>
               <rules>
-                <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                </requireMavenVersion>
                 <requireReleaseDeps>
                   <message>A dependency must be a release.</message>
                   <excludes>
@@ -637,6 +650,58 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-checkstyle-plugin</artifactId>
+        <version>${maven-checkstyle.version}</version>
+        <dependencies>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>${checkstyle.version}</version>
+          </dependency>
+        </dependencies>
+        <configuration>
+          <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
+          <excludes>**/*-info.java</excludes>
+          <includeResources>false</includeResources>
+          <includeTestResources>false</includeTestResources>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>${lint.phase}</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>${spotless.version}</version>
+        <configuration>
+          <java>
+            <!-- The formatter also removes unused imports. -->
+            <googleJavaFormat>
+              <version>${google-java-format.version}</version>
+              <style>AOSP</style>
+              <reflowLongStrings>true</reflowLongStrings>
+            </googleJavaFormat>
+          </java>
+          <upToDateChecking>
+            <enabled>true</enabled>
+          </upToDateChecking>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>${lint.phase}</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -658,13 +723,14 @@
             <configuration>
               <compilerArgs>
                 <!-- StringConcatToTextBlock is disabled because HTTP's CRLF line endings are harder to read
-                     in a text block. The "serial" warnings are disabled because the project does not use Java
-                     serialization. -->
+                     in a text block. MixedMutabilityReturnType is disabled because many methods return
+                     List.of() to avoid an allocation. The "serial" warnings are disabled because the project
+                     does not use Java serialization. -->
                 <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-processing,-serial</arg>
                 <arg>${lint.strictness}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/jmh_generated/.* -Xep:NullAway:ERROR -Xep:StringConcatToTextBlock:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/jmh_generated/.* -Xep:NullAway:ERROR -Xep:StringConcatToTextBlock:OFF -Xep:MixedMutabilityReturnType:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -787,134 +853,6 @@
                     </exec>
                   </target>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Use an old jar plugin when Maven runs on a JDK before 25. Newer plugins pass module-info.class to
-         that JDK's jar tool, which rejects class files from a later Java version. -->
-    <profile>
-      <id>older-maven-jvm</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <properties>
-        <maven-jar.version>3.0.2</maven-jar.version>
-      </properties>
-      <!-- In this case javac runs in a forked JVM, so the options from .mvn/jvm.config have to be repeated
-           here. -->
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <compilerArgs combine.children="append">
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- If Maven runs on a Java version other than 25, compile and test with a JDK 25 from a standard
-         location such as JAVA_HOME, /usr/lib/jvm or SDKMAN. -->
-    <profile>
-      <id>other-maven-jvm</id>
-      <activation>
-        <jdk>!25</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>${maven-toolchains.version}</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>select-jdk-toolchain</goal>
-                </goals>
-                <configuration>
-                  <version>[${jdk.release},26)</version>
-                  <discoverToolchains>true</discoverToolchains>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The formatter and Checkstyle require Maven itself to run on a recent JVM, which is always the case
-         with ./mvnw. -->
-    <profile>
-      <id>format</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>${maven-checkstyle.version}</version>
-            <dependencies>
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <version>${checkstyle.version}</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
-              <excludes>**/*-info.java</excludes>
-              <includeResources>false</includeResources>
-              <includeTestResources>false</includeTestResources>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>${lint.phase}</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>${spotless.version}</version>
-            <configuration>
-              <java>
-                <!-- The formatter also removes unused imports. -->
-                <googleJavaFormat>
-                  <version>${google-java-format.version}</version>
-                  <style>AOSP</style>
-                  <reflowLongStrings>true</reflowLongStrings>
-                </googleJavaFormat>
-              </java>
-              <upToDateChecking>
-                <enabled>true</enabled>
-              </upToDateChecking>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>${lint.phase}</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>

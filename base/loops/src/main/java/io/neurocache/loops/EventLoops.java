@@ -32,9 +32,6 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
                 // Netty wakes a loop every second unless the loop has a scheduled task to wait for.
                 var _ = scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
                 super.run();
-                // Close any remaining channels. Netty skips this step if the shutdown begins while
-                // the loop is running tasks.
-                ioHandler().prepareToDestroy();
             }
         };
     }

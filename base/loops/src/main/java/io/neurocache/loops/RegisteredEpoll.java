@@ -13,7 +13,7 @@ import io.netty.channel.unix.FileDescriptor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Wraps Netty's epoll handler to work around two channel registration bugs in Netty 4.2.18. Each
+ * Wraps Netty's epoll handler to work around two channel registration bugs in Netty 4.2.22. Each
  * instance is confined to its event loop.
  */
 final class RegisteredEpoll implements IoHandler {

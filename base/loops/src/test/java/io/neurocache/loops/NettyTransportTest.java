@@ -19,7 +19,6 @@ import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import io.neurocache.testing.TestTimeouts;
@@ -28,7 +27,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.NotYetConnectedException;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -89,24 +87,6 @@ class NettyTransportTest {
         loop.runNow();
 
         assertThat(staleEvents).as("events of a handle that has asked for none").hasValue(1);
-    }
-
-    @Test
-    void aShutdownDuringATaskLeavesChannelsOpen() throws Exception {
-        SingleThreadIoEventLoop loop = nio();
-        SocketChannel socket = SocketChannel.open();
-        resources.push(socket);
-        var channel = new NioSocketChannel(socket);
-        loop.register(channel).sync();
-        // With a hook, the loop confirms its shutdown without consulting the clock.
-        loop.addShutdownHook(() -> {});
-
-        loop.execute(() -> {
-            var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-        });
-        loop.terminationFuture().sync();
-
-        assertThat(channel.isOpen()).isTrue();
     }
 
     @Test

@@ -129,20 +129,21 @@ final class Lookup {
         // The index must be read before the response is acquired.
         long seenIndex = cluster.appliedIndex();
         Acquired acquired = stored.tryAcquire(request);
-        if (acquired instanceof ObjectRef object && request.mayGet(object.head())) {
-            if (fills.mustFetchWhole(request.key(), request.head(), object.head())) {
-                object.close();
-                absent(exchange, request, attempt, Miss::start);
-            } else {
-                found(exchange, request, attempt, object, seenIndex);
+        switch (acquired) {
+            case ObjectRef object when request.mayGet(object.head()) -> {
+                if (fills.mustFetchWhole(request.key(), request.head(), object.head())) {
+                    object.close();
+                    absent(exchange, request, attempt, Miss::start);
+                } else {
+                    found(exchange, request, attempt, object, seenIndex);
+                }
             }
-        } else if (acquired == Acquired.Nothing.ON_DISK) {
-            startWhenLoaded(exchange, request, attempt);
-        } else if (acquired instanceof ObjectRef forOthers) {
-            forOthers.close();
-            absent(exchange, request, attempt, Miss::passBy);
-        } else {
-            absent(exchange, request, attempt, Miss::start);
+            case ObjectRef forOthers -> {
+                forOthers.close();
+                absent(exchange, request, attempt, Miss::passBy);
+            }
+            case Acquired.Nothing.ON_DISK -> startWhenLoaded(exchange, request, attempt);
+            default -> absent(exchange, request, attempt, Miss::start);
         }
     }
 

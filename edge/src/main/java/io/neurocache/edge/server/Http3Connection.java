@@ -57,7 +57,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     /**
      * The number of requests that a connection may serve, as a multiple of {@code max-streams},
      * before the server sends GOAWAY. This limit is needed because quiche, the native QUIC library,
-     * remembers the ID of every stream.
+     * remembers the IDs of finished streams in a set that has no size limit.
      */
     private static final int REQUESTS_PER_STREAM = 1_000;
 

@@ -64,9 +64,8 @@ final class Http3RequestStream extends RequestStream {
 
     /**
      * The promise of the final write, which also carries the stream's FIN, or null before that
-     * write. The FIN is attached to data because a standalone FIN, like the one that {@code
-     * shutdownOutput} sends, may never arrive. Version 0.29 of quiche drops such a FIN when
-     * retransmitting earlier bytes, and does not resend it once all bytes have been acknowledged.
+     * write. The FIN is attached to data because {@code shutdownOutput} would send it in a packet
+     * of its own.
      */
     private @Nullable ChannelPromise last;
 
@@ -160,7 +159,7 @@ final class Http3RequestStream extends RequestStream {
     }
 
     /**
-     * Writes a DATA frame. The buffer is sliced to work around a bug in Netty 4.2.18. The codec
+     * Writes a DATA frame. The buffer is sliced to work around a bug in Netty 4.2.22. The codec
      * combines the buffer with the frame header in a {@code FixedCompositeByteBuf}, which ignores
      * the reader indexes of its components when QUIC converts it to NIO buffers.
      */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * datagrams if they come from any other address. This handler precedes the QUIC codec and is
  * confined to the socket's event loop.
  *
- * <p>Netty 4.2.18 sends a connection's packets to the sender of the latest datagram, even if that
+ * <p>Netty 4.2.22 sends a connection's packets to the sender of the latest datagram, even if that
  * datagram is a duplicate or cannot be decrypted. An attacker could therefore request a large
  * response and direct it at a victim by forging the victim's address (RFC 9000 §9.3.1). Path
  * validation offers no protection, because its challenges can be redirected in the same way.

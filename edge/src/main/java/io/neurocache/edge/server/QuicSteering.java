@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * An ID chosen by a client almost never starts with a valid tag, so such datagrams are handled by
  * the socket that received them.
  *
- * <p>Netty's {@code QuicCodecDispatcher} is not used because its queues are unbounded and it leaks
- * short datagrams.
+ * <p>Netty's {@code QuicCodecDispatcher} is not used because its queues are unbounded.
  */
 final class QuicSteering {
     /**

@@ -53,13 +53,6 @@ class NettyHttp1Test {
     }
 
     @Test
-    void acceptsTwoLengthsInHttp10() {
-        HttpResponse response =
-                response("HTTP/1.0 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n");
-        assertThat(response.headers().getAll("Content-Length")).containsExactly("1");
-    }
-
-    @Test
     void treatsTunnelDataAsA101Body() {
         response("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\ntunnel");
         assertThat(channel.inboundMessages())

@@ -2,12 +2,10 @@ package io.neurocache.edge.workarounds;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DatagramPacket;
@@ -17,9 +15,6 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.InsecureQuicTokenHandler;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicChannel;
-import io.netty.handler.codec.quic.QuicCodecDispatcher;
-import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
-import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamType;
@@ -119,28 +114,6 @@ class NettyQuicTest {
         assertThat(pair.serverEvents).isEmpty();
         assertThat(write.isDone()).isFalse();
         assertThat(stream.server().bytesBeforeUnwritable()).isPositive();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"x, true", "'', false"})
-    void aLostFinIsSentAgainOnlyIfItCarriesData(String lastBytes, boolean arrives) {
-        QuicChannel client = pair.connect(pair.server());
-        Ends other = pair.open(client, last("request"));
-        Ends stream = pair.open(client, last("request"));
-        var _ = stream.server().writeAndFlush(part("response"));
-        pair.deliverToClient();
-        var _ = stream.server().writeAndFlush(last(lastBytes));
-        // The earlier bytes are acknowledged, and the FIN is lost.
-        pair.deliverToServer();
-        pair.serverSocket.releaseOutbound();
-
-        // Three later acknowledgements reveal the loss without any timer (RFC 9002 §6.1.1).
-        for (int i = 0; i < 10; i++) {
-            var _ = other.server().writeAndFlush(part("more"));
-            pair.exchange();
-        }
-
-        assertThat(stream.client().isInputShutdown()).isEqualTo(arrives);
     }
 
     @ParameterizedTest
@@ -259,24 +232,6 @@ class NettyQuicTest {
 
         var reply = (DatagramPacket) pair.serverSocket.outboundMessages().element();
         assertThat(reply.content().readableBytes()).isGreaterThan(initial.length);
-    }
-
-    @Test
-    void theDispatcherLeaksAShortDatagram() {
-        pair.serverSocket
-                .pipeline()
-                .addLast(
-                        new QuicCodecDispatcher() {
-                            @Override
-                            protected void initChannel(
-                                    Channel socket, int idLength, QuicConnectionIdGenerator ids) {}
-                        });
-        DatagramPacket truncated = datagram(new byte[] {0x40, 0});
-
-        assertThatThrownBy(() -> pair.serverSocket.writeInbound(truncated))
-                .isInstanceOf(QuicException.class);
-        assertThat(truncated.refCnt()).isOne();
-        truncated.release();
     }
 
     /** The HTTP/3 codec joins the header and the payload of a DATA frame in this way. */

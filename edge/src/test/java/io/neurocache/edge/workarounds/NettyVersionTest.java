@@ -15,6 +15,6 @@ class NettyVersionTest {
                 .as(
                         "recheck the pinned entries of docs/internals/workarounds.md, then update"
                                 + " this test")
-                .containsOnly("4.2.18.Final");
+                .containsOnly("4.2.22.Final");
     }
 }

@@ -36,7 +36,7 @@ final class Http3PeerConnection extends SharedConnection {
 
     /**
      * The number of reset streams after which the connection is replaced. This bounds a leak in
-     * Netty 4.2.18, which retains a stream that ended without a FIN until the connection closes.
+     * Netty 4.2.22, which retains a stream that ended without a FIN until the connection closes.
      * Together with the 100 streams that may still be open, it also stays within the 200
      * cancellations that a peer tolerates before it closes the connection.
      */

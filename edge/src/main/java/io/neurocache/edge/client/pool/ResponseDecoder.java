@@ -40,7 +40,6 @@ final class ResponseDecoder extends HttpResponseDecoder {
     private final Predicate<ByteBuf> mayDecode;
     private boolean answersHead;
     private boolean expectsContent;
-    private boolean hasContentLength;
     private boolean hasTransferEncoding;
     private boolean hasBareLineFeed;
 
@@ -162,26 +161,18 @@ final class ResponseDecoder extends HttpResponseDecoder {
         boolean version = words[0].equals("HTTP/1.1") || words[0].equals("HTTP/1.0");
         boolean status = words[1].length() == 3 && Tokens.digits(words[1], Long.MAX_VALUE) >= 100;
         Check.argument(version && status, "the status line is not valid HTTP/1.0 or HTTP/1.1");
-        hasContentLength = false;
         hasTransferEncoding = false;
         return super.createMessage(words);
     }
 
     /**
-     * Rejects header names that contain a space, and duplicate {@code Content-Length} headers.
-     * Netty skips everything between a space and the colon, so it would accept {@code
-     * Content-Length x:} as a length. For HTTP/1.0, it would also silently keep the first of two
-     * lengths.
+     * Rejects header names that contain a space. Netty skips everything between a space and the
+     * colon, so it would accept {@code Content-Length x:} as a length.
      */
     @Override
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
         Check.argument(line[start + length] == ':', "a header name contains a space");
         AsciiString name = super.splitHeaderName(line, start, length);
-        if (name.contentEqualsIgnoreCase("Content-Length")) {
-            Check.argument(
-                    !hasContentLength, "the response has more than one Content-Length header");
-            hasContentLength = true;
-        }
         hasTransferEncoding |= name.contentEqualsIgnoreCase("Transfer-Encoding");
         return name;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * stream. This class is confined to the connection's event loop.
  *
  * <p>After STOP_SENDING, the native quiche library frees a stream only when the stream's capacity
- * is queried. Netty 4.2.18 stops querying once it has written the end of the response, and offers
+ * is queried. Netty 4.2.22 stops querying once it has written the end of the response, and offers
  * no public method for the query. A client that cancels at that point would permanently lose one of
  * its concurrent streams, and would eventually be unable to send any requests.
  */

@@ -120,13 +120,11 @@ final class EntryScanner {
             if (position == end) {
                 throw PeerReader.invalid("unterminated entry");
             }
-            byte b = bytes[position++];
-            if (b == '"') {
-                skipString();
-            } else if (b == '{' || b == '[') {
-                depth++;
-            } else if (b == '}' || b == ']') {
-                depth--;
+            switch (bytes[position++]) {
+                case '"' -> skipString();
+                case '{', '[' -> depth++;
+                case '}', ']' -> depth--;
+                default -> {}
             }
         } while (depth > 0);
     }
