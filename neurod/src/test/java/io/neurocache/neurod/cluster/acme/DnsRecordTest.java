@@ -83,8 +83,8 @@ final class DnsRecordTest {
 
         assertEquals(
                 List.of(
-                        ZONE + " " + TARGET + " 60 IN TXT \"value\"",
-                        ZONE + " " + TARGET + " 0 NONE TXT \"value\""),
+                        ZONE + " " + TARGET + " 60 IN TXT value",
+                        ZONE + " " + TARGET + " 0 NONE TXT value"),
                 updates);
     }
 
