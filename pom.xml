@@ -57,7 +57,7 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <fastcsv.version>4.4.1</fastcsv.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.10</logback.version>
     <!-- ONNX Runtime stays at 1.28.0 because later versions contain a client that sends telemetry to
@@ -80,8 +80,7 @@
     <flupke.version>0.9.4</flupke.version>
     <!-- kwik 0.10.9 depends on a version of agent15 that is not in Maven Central. -->
     <kwik.version>0.10.8</kwik.version>
-    <!-- The validator stays at 2.x because 3.x requires Jackson 3. -->
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
 
     <!-- Build -->
     <checkstyle.version>14.6.0</checkstyle.version>
@@ -241,7 +240,7 @@
         <version>${brotli4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
       </dependency>
@@ -408,13 +407,13 @@
         <exclusions>
           <!-- YAML support is excluded because all schemas are written in JSON. -->
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>

@@ -27,8 +27,8 @@ module io.neurocache.edge {
     requires io.netty.transport.classes.epoll;
     requires com.aayushatharva.brotli4j;
     requires com.fasterxml.jackson.annotation;
-    requires com.fasterxml.jackson.core;
-    requires com.fasterxml.jackson.databind;
+    requires tools.jackson.core;
+    requires tools.jackson.databind;
     requires org.apache.commons.codec;
     requires org.slf4j;
     requires spring.security.crypto;
@@ -52,5 +52,5 @@ module io.neurocache.edge {
     exports io.neurocache.edge.cache.upstream;
 
     opens io.neurocache.edge.handler.write to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 open module io.neurocache.neuroctl {
-    requires com.fasterxml.jackson.databind;
+    requires tools.jackson.databind;
     requires info.picocli;
     requires io.neurocache.base;
     requires io.neurocache.cluster;

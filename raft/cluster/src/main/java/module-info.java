@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module io.neurocache.cluster {
     requires transitive com.fasterxml.jackson.annotation;
-    requires com.fasterxml.jackson.databind;
+    requires tools.jackson.databind;
     requires transitive io.neurocache.base;
     requires transitive io.neurocache.raft;
     requires org.slf4j;
@@ -28,7 +28,7 @@ module io.neurocache.cluster {
     exports io.neurocache.cluster.state;
 
     opens io.neurocache.cluster.protocol to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
     opens io.neurocache.cluster.state to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 }

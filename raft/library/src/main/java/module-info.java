@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 module io.neurocache.raft {
-    requires transitive com.fasterxml.jackson.databind;
+    requires transitive tools.jackson.databind;
     requires transitive io.netty.buffer;
     requires transitive io.netty.codec;
     requires transitive io.netty.common;
@@ -31,5 +31,5 @@ module io.neurocache.raft {
     exports io.neurocache.raft.wire;
 
     opens io.neurocache.raft.wire to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 }

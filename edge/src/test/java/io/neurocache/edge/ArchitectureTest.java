@@ -219,7 +219,7 @@ class ArchitectureTest {
                             "java.time..",
                             // Edits are recognized by their JSON bodies, which are parsed in
                             // memory.
-                            "com.fasterxml.jackson.core",
+                            "tools.jackson.core",
                             "org.jspecify..");
 
     /** Matches the pure classes that share a package with stateful code, and their nested types. */

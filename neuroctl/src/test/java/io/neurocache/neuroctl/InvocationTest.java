@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.neuroctl.cache.CachePurgeCommand;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
@@ -29,6 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 class InvocationTest {
     @Command(name = "some-test run")
@@ -93,8 +93,8 @@ class InvocationTest {
 
         JsonNode error = Json.parse(err.toString(UTF_8));
         assertThat(error.path("exit_code").asInt()).isEqualTo(exitCode).isNotZero();
-        assertThat(error.path("error").asText()).isNotBlank();
-        assertThat(error.path("hint").asText()).isNotBlank();
+        assertThat(error.path("error").asString()).isNotBlank();
+        assertThat(error.path("hint").asString()).isNotBlank();
     }
 
     @ParameterizedTest

@@ -88,7 +88,7 @@ class ArchitectureTest {
         Set<String> others = new TreeSet<>();
         imports()
                 .forEach((name, uses) -> {
-                    if (isDaemon(name) && uses.contains("com.fasterxml.jackson.core")) {
+                    if (isDaemon(name) && uses.contains("tools.jackson.core")) {
                         others.add(name);
                     }
                 });

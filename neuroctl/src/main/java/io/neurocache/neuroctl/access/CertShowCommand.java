@@ -1,6 +1,5 @@
 package io.neurocache.neuroctl.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The {@code cert show} command, which reads certificate expiration times from each node's metrics.
@@ -34,7 +34,7 @@ public final class CertShowCommand implements Action {
             try {
                 JsonNode left = EdgeClient.of(member, io).metrics().at("/tls/certificate_left_s");
                 left.forEachEntry((host, seconds) ->
-                        values.add(new Value(member.id(), host, seconds.asText())));
+                        values.add(new Value(member.id(), host, seconds.asString(""))));
             } catch (CommandException e) {
                 if (e.exitCode() != ExitCode.TRY_LATER) {
                     throw e;

@@ -1,6 +1,5 @@
 package io.neurocache.neuroctl.cache;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** The commands that print a report from a single node, or a link to its dashboard. */
 public sealed interface ReportCommand extends Action.OnEdge {
@@ -65,11 +65,12 @@ public sealed interface ReportCommand extends Action.OnEdge {
             }
             Map<String, List<String>> states = new HashMap<>();
             for (JsonNode origin : client.metrics().path("origins")) {
-                String reason = origin.path("reason").asText("");
+                String reason = origin.path("reason").asString("");
                 String health =
-                        origin.path("health").asText() + (reason.isEmpty() ? "" : ": " + reason);
+                        origin.path("health").asString("")
+                                + (reason.isEmpty() ? "" : ": " + reason);
                 states.put(
-                        origin.path("origin").asText(),
+                        origin.path("origin").asString(""),
                         List.of(millis(origin, "/ms/p50"), millis(origin, "/ms/p95"), health));
             }
             List<List<?>> rows = new ArrayList<>();

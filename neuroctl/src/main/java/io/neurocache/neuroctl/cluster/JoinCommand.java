@@ -1,6 +1,5 @@
 package io.neurocache.neuroctl.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
@@ -14,6 +13,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The commands that invite other nodes to a cluster, or make the local node join or leave a
@@ -55,7 +55,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
             // node.
             EdgeClient node = address.isEmpty() ? io.edgeForWrites() : io.edge();
             String invitation =
-                    post(io, node, "/admin/invite", request).path("invitation").asText();
+                    post(io, node, "/admin/invite", request).path("invitation").asString("");
             String hosts = uses + (uses == 1 ? " host" : " hosts");
             io.info(
                     "run this on up to %s within %s; the invitation grants full access to the cluster:"
@@ -153,7 +153,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
             EdgeClient node = io.localEdge();
 
             Request request = new Request(invitation, address, zone, isForced);
-            int id = post(io, node, "/admin/join", request).path("node").asInt();
+            int id = post(io, node, "/admin/join", request).path("node").asInt(0);
             awaitReady(node, io, "the node has switched clusters");
             io.result(
                     Map.of("node", id),
@@ -175,7 +175,8 @@ public sealed interface JoinCommand extends Action.OnEdge {
         public void run(Io io) throws IOException {
             EdgeClient node = io.localEdge();
             io.confirm("the node at " + node.address() + " would drop its sites, keys and cache");
-            int id = post(io, node, "/admin/leave", Map.of("force", isForced)).path("node").asInt();
+            int id =
+                    post(io, node, "/admin/leave", Map.of("force", isForced)).path("node").asInt(0);
             awaitReady(node, io, "the node has switched clusters");
             io.result(Map.of("node", id), "n" + id + " has left and is now a single-node cluster");
         }
@@ -213,9 +214,9 @@ public sealed interface JoinCommand extends Action.OnEdge {
             try {
                 EdgeClient.Response health = node.get("/health/ready");
                 JsonNode body = Json.parse(health.text());
-                reason = body.path("reason").asText();
+                reason = body.path("reason").asString("");
                 if (health.status() == 200
-                        || body.path("status").asText().equals(AdminReply.LEFT)) {
+                        || body.path("status").asString("").equals(AdminReply.LEFT)) {
                     return;
                 }
             } catch (IOException e) {

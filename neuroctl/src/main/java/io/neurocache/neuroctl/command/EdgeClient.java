@@ -2,7 +2,6 @@ package io.neurocache.neuroctl.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
@@ -33,6 +32,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An HTTP client for a single node's HTTP port. Each request uses a new connection. A token is sent
@@ -190,7 +190,7 @@ public final class EdgeClient {
     private String raftState() throws IOException {
         int share = Math.clamp(timeoutMillis / 4, MIN_HEALTH_MILLIS, MAX_HEALTH_MILLIS);
         String health = withTimeout(Math.min(timeoutMillis, share)).get("/health").text();
-        return Json.parse(health).at("/checks/raft").asText();
+        return Json.parse(health).at("/checks/raft").asString("");
     }
 
     /**

@@ -1,17 +1,18 @@
 package io.neurocache.neuroctl.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.Map;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Formats records, maps and JSON trees as JSON or YAML, and parses JSON that has no corresponding
@@ -20,8 +21,9 @@ import java.util.regex.Pattern;
 public final class Json {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder()
+                    .configureForJackson2()
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-                    .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
+                    .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.ALL_NON_NULL)
                     .addModule(
                             new SimpleModule()
                                     .addSerializer(double.class, new Rounding())
@@ -37,10 +39,9 @@ public final class Json {
     private Json() {}
 
     /** Rounds numbers to four decimal places, and writes NaN and infinite values as null. */
-    private static final class Rounding extends JsonSerializer<Double> {
+    private static final class Rounding extends ValueSerializer<Double> {
         @Override
-        public void serialize(Double value, JsonGenerator out, SerializerProvider provider)
-                throws IOException {
+        public void serialize(Double value, JsonGenerator out, SerializationContext context) {
             if (Double.isFinite(value)) {
                 out.writeNumber(Math.rint(value * 1e4) / 1e4);
             } else {
@@ -55,7 +56,11 @@ public final class Json {
      * @throws IOException if the text is not valid JSON
      */
     public static JsonNode parse(String text) throws IOException {
-        return MAPPER.readTree(text);
+        try {
+            return MAPPER.readTree(text);
+        } catch (JacksonException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /**
@@ -66,12 +71,8 @@ public final class Json {
         return json.at(path).asDouble(Double.NaN);
     }
 
-    /**
-     * Formats a value as a single line of JSON, without a trailing newline.
-     *
-     * @throws IOException if the value cannot be serialized
-     */
-    public static String line(Object value) throws IOException {
+    /** Formats a value as a single line of JSON, without a trailing newline. */
+    public static String line(Object value) {
         return escape(CONTROL, MAPPER.writeValueAsString(value));
     }
 
@@ -92,12 +93,8 @@ public final class Json {
                 .replaceAll(match -> "\\\\u%04x".formatted((int) match.group().charAt(0)));
     }
 
-    /**
-     * Formats an object or list as block-style YAML, with a trailing newline.
-     *
-     * @throws IOException if the value cannot be serialized
-     */
-    public static String yaml(Object value) throws IOException {
+    /** Formats an object or list as block-style YAML, with a trailing newline. */
+    public static String yaml(Object value) {
         StringBuilder to = new StringBuilder();
         yaml(MAPPER.valueToTree(value), "", "", to);
         return to.toString();
@@ -107,8 +104,7 @@ public final class Json {
      * Appends a value, prefixing its first line with {@code first} and the remaining lines with
      * {@code indent}.
      */
-    private static void yaml(JsonNode value, String first, String indent, StringBuilder to)
-            throws IOException {
+    private static void yaml(JsonNode value, String first, String indent, StringBuilder to) {
         if (value.isEmpty()) { // Scalars, {} and [] are written exactly as in JSON.
             to.append(first).append(line(value)).append('\n');
         } else if (value.isArray()) {

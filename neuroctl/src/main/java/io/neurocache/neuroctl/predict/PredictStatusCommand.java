@@ -1,7 +1,6 @@
 package io.neurocache.neuroctl.predict;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The {@code predict status} command, which combines the nodes' metrics to show the benefit and
@@ -40,28 +40,28 @@ public final class PredictStatusCommand implements Action {
         @JsonProperty long copiedBytes;
 
         void add(JsonNode predict) {
-            pages += predict.path("pages").asLong();
-            warmPages += predict.path("pages_warm").asLong();
-            received += predict.path("received").asLong();
-            receivedForVisitors += predict.path("received_for_visitors").asLong();
-            receivedForPolls += predict.path("received_for_polls").asLong();
-            copiedBytes += predict.path("copied_bytes").asLong();
+            pages += predict.path("pages").asLong(0);
+            warmPages += predict.path("pages_warm").asLong(0);
+            received += predict.path("received").asLong(0);
+            receivedForVisitors += predict.path("received_for_visitors").asLong(0);
+            receivedForPolls += predict.path("received_for_polls").asLong(0);
+            copiedBytes += predict.path("copied_bytes").asLong(0);
             for (var each : predict.path("waits_avoided").properties()) {
                 String name = each.getKey();
                 mechanisms.merge(
                         name,
                         new Gain(
-                                each.getValue().asLong(),
-                                predict.path("spent").path(name).asLong()),
+                                each.getValue().asLong(0),
+                                predict.path("spent").path(name).asLong(0)),
                         Gain::plus);
             }
             for (var each : predict.path("forecasts_checked").properties()) {
                 String range = each.getKey();
                 var checked =
                         new Checked(
-                                each.getValue().asLong(),
-                                predict.path("forecasts_expected").path(range).asDouble(),
-                                predict.path("forecasts_visited").path(range).asLong());
+                                each.getValue().asLong(0),
+                                predict.path("forecasts_expected").path(range).asDouble(0),
+                                predict.path("forecasts_visited").path(range).asLong(0));
                 forecasts.merge(range, checked, Checked::plus);
             }
         }
@@ -127,10 +127,10 @@ public final class PredictStatusCommand implements Action {
             boolean hasEvicted = Json.number(metrics, "/storage/evictions") > 0;
             return new Node(
                     node,
-                    predict.path("prefetching").asText().equals("on"),
-                    predict.path("model").asText(""),
-                    predict.path("model_problem").asText(""),
-                    predict.path("policy").asText(""),
+                    predict.path("prefetching").asString("").equals("on"),
+                    predict.path("model").asString(""),
+                    predict.path("model_problem").asString(""),
+                    predict.path("policy").asString(""),
                     hasEvicted ? Json.number(predict, "/policy_hit_ratio") : Double.NaN,
                     hasEvicted ? Json.number(predict, "/policy_hit_ratio_lru") : Double.NaN,
                     Json.number(predict, "/policy_updates"));
@@ -160,9 +160,9 @@ public final class PredictStatusCommand implements Action {
                 JsonNode metrics = EdgeClient.of(member, io).metrics();
                 nodes.add(Node.of(name, metrics));
                 total.add(metrics.path("predict"));
-                allowed += metrics.at("/predict/allowed_seconds").asDouble();
+                allowed += metrics.at("/predict/allowed_seconds").asDouble(0);
                 for (var each : metrics.at("/predict/spent_seconds").properties()) {
-                    spent.merge(each.getKey(), each.getValue().asDouble(), Double::sum);
+                    spent.merge(each.getKey(), each.getValue().asDouble(0), Double::sum);
                 }
             } catch (CommandException e) {
                 if (e.exitCode() != ExitCode.TRY_LATER) {

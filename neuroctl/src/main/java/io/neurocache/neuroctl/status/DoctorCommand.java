@@ -1,7 +1,6 @@
 package io.neurocache.neuroctl.status;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.protocol.Consistency;
@@ -33,6 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The {@code doctor} command, which checks every node for common setup problems and suggests a fix
@@ -225,8 +225,8 @@ public final class DoctorCommand implements Action {
         String address = edge.address();
         try {
             JsonNode health = Json.parse(edge.get("/health").require(200, 503).text());
-            boolean isOk = health.path("status").asText().equals("ok");
-            String reason = isOk ? "" : ": " + health.path("reason").asText();
+            boolean isOk = health.path("status").asString("").equals("ok");
+            String reason = isOk ? "" : ": " + health.path("reason").asString("");
             add(name, Topic.HTTP_PORT, isOk, address + reason);
         } catch (CommandException e) {
             String hint = Topic.RAFT_PORT.hint;
@@ -263,7 +263,7 @@ public final class DoctorCommand implements Action {
         freeBytes(name, Topic.FREE_MEMORY, host.memoryAvailableBytes(), MIN_MEMORY_BYTES);
         for (Map.Entry<String, JsonNode> site :
                 edge.metrics().at("/tls/certificate_left_s").properties()) {
-            double seconds = site.getValue().asDouble();
+            double seconds = site.getValue().asDouble(0);
             String left = "%s: %.0f days left".formatted(site.getKey(), seconds / 86_400);
             add(name, Topic.CERTIFICATE, seconds > MIN_CERTIFICATE_SECONDS, left);
         }

@@ -1,6 +1,5 @@
 package io.neurocache.neuroctl.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -10,6 +9,7 @@ import io.neurocache.neuroctl.command.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The values from a node's {@code /metrics.json} that {@code neuroctl status} displays. A value is

@@ -2,7 +2,6 @@ package io.neurocache.neuroctl.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -30,6 +29,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The {@code events} command, which prints past events and then streams new ones. By default it
@@ -131,7 +131,7 @@ public final class EventsCommand implements Action.OnEdge {
             List<JsonNode> journal = journal(client, filter, to, recording);
             if (isJournal) {
                 for (JsonNode event : journal) {
-                    if (event.path("t").asLong() >= from) {
+                    if (event.path("t").asLong(0) >= from) {
                         printJournal(event, io);
                     }
                 }
@@ -151,7 +151,7 @@ public final class EventsCommand implements Action.OnEdge {
         JsonNode page = Json.parse(client.text(path));
         if (page.path("events").isEmpty()) {
             io.info("no matching events");
-        } else if (page.path("more").asBoolean() && limit == MAX_ENTRIES) {
+        } else if (page.path("more").asBoolean(false) && limit == MAX_ENTRIES) {
             io.info(
                     "showing only the last "
                             + limit
@@ -177,7 +177,7 @@ public final class EventsCommand implements Action.OnEdge {
         try (BufferedReader lines = lines(client, "/wire/history?" + filter)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode event = Json.parse(line);
-                if (event.path("t").asLong() <= to) {
+                if (event.path("t").asLong(0) <= to) {
                     record(line, recording);
                     events.add(event);
                 }
@@ -250,8 +250,8 @@ public final class EventsCommand implements Action.OnEdge {
         boolean isRepeat =
                 before != null
                         && before.path("open").equals(entry.path("open"))
-                        && (entry.path("open").asBoolean()
-                                || entry.path("since").asLong() <= before.path("until").asLong());
+                        && (entry.path("open").asBoolean(false)
+                                || entry.path("since").asLong(0) <= before.path("until").asLong(0));
         if (!isRepeat && isWanted(text(entry, "kind"))) {
             print(entry, "since", "%-8s  %s".formatted(text(entry, "kind"), describe(entry)), io);
         }
@@ -263,10 +263,10 @@ public final class EventsCommand implements Action.OnEdge {
         if (!text(entry, "kind").equals("incident")) {
             return note.isEmpty() ? text : text + " (" + note + ")";
         }
-        long errors = entry.path("errors").asLong();
+        long errors = entry.path("errors").asLong(0);
         String got = " Visitors got " + errors + (errors == 1 ? " error." : " errors.");
-        String until = " Ended at " + time(entry.path("until").asLong()) + ".";
-        String end = entry.path("open").asBoolean() ? " Still ongoing. " + note : until;
+        String until = " Ended at " + time(entry.path("until").asLong(0)) + ".";
+        String end = entry.path("open").asBoolean(false) ? " Still ongoing. " + note : until;
         var nodes = entry.path("nodes").valueStream().map(id -> "n" + id).toList();
         return text
                 + (errors == 0 ? "" : got)
@@ -278,7 +278,7 @@ public final class EventsCommand implements Action.OnEdge {
 
     private static void print(JsonNode event, String timeField, String text, Io io)
             throws IOException {
-        String line = time(event.path(timeField).asLong()) + "  " + Output.printable(text);
+        String line = time(event.path(timeField).asLong(0)) + "  " + Output.printable(text);
         io.out().line(io.format().isObject() ? event.toString() : line);
     }
 
@@ -287,7 +287,7 @@ public final class EventsCommand implements Action.OnEdge {
     }
 
     private static String text(JsonNode event, String field) {
-        return event.path(field).asText("");
+        return event.path(field).asString("");
     }
 
     /**

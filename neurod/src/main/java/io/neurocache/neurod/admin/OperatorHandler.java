@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.Request;
@@ -57,6 +56,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Serves the operator endpoints: {@code /health}, {@code /metrics}, the event stream at {@code
@@ -573,7 +573,7 @@ public final class OperatorHandler implements ExchangeHandler {
         String text;
         try {
             ObjectNode json = AdminJson.read(new String(body, UTF_8), ObjectNode.class);
-            text = json.path("text").textValue();
+            text = json.path("text").stringValue(null);
         } catch (IOException e) {
             String message = "the body must be a JSON object with a \"text\" property";
             error(exchange, ErrorCode.INVALID_REQUEST, message);

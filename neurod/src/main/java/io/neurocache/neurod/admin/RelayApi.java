@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.x509.Certificates;
 import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.cluster.admin.AdminJson;
@@ -58,6 +57,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Forwards operators' requests to other cluster members, so that an operator needs only one node's
@@ -309,7 +309,7 @@ final class RelayApi {
     }
 
     private String requireHealthy(String edge) throws IOException, InterruptedException {
-        if (!get(edge, "/health", ObjectNode.class).at("/checks/raft").asText().equals("ok")) {
+        if (!get(edge, "/health", ObjectNode.class).at("/checks/raft").asString("").equals("ok")) {
             throw new IOException(edge + " cannot accept writes");
         }
         return edge;

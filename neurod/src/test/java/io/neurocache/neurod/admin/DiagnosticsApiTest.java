@@ -10,7 +10,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.CyclicBufferAppender;
 import ch.qos.logback.core.spi.BasicSequenceNumberGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.client.PeerTransport;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 class DiagnosticsApiTest {
     private static final Logger LOG = LoggerFactory.getLogger(DiagnosticsApiTest.class);
@@ -95,7 +95,7 @@ class DiagnosticsApiTest {
         for (String name : new String[] {"time_ms", "open_files", "max_files", "disk_free_bytes"}) {
             assertTrue(host.path(name).asLong() > 0, name);
         }
-        assertEquals("tcp", host.path("peer_transport").asText());
+        assertEquals("tcp", host.path("peer_transport").asString());
         assertEquals("{\"time_ms\":1}", text(new AdminReply.Host(1, null, null, null, null, null)));
     }
 }

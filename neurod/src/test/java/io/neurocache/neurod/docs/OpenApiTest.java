@@ -3,11 +3,6 @@ package io.neurocache.neurod.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -21,6 +16,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Generates openapi.json: the operations of openapi.yaml, with the schemas of the records that the
@@ -75,7 +75,7 @@ class OpenApiTest {
                 .results()
                 .forEach(path -> served.add(path.group(1)));
         Set<String> described = new TreeSet<>(INTERNAL);
-        template().get("paths").fieldNames().forEachRemaining(described::add);
+        template().get("paths").propertyNames().forEach(described::add);
         assertEquals(served, described);
     }
 
@@ -87,7 +87,7 @@ class OpenApiTest {
         JsonNode name = object.remove("record");
         if (name != null) {
             try {
-                object.setAll(schema(Class.forName("io.neurocache." + name.asText())));
+                object.setAll(schema(Class.forName("io.neurocache." + name.asString())));
             } catch (ClassNotFoundException e) {
                 throw new AssertionError(e);
             }
@@ -149,7 +149,7 @@ class OpenApiTest {
                 continue;
             }
             String name =
-                    PropertyNamingStrategies.SnakeCaseStrategy.INSTANCE.translate(field.getName());
+                    PropertyNamingStrategies.SNAKE_CASE.nameForField(null, null, field.getName());
             ObjectNode value = schema(field.getGenericType());
             if (field.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
                 value =

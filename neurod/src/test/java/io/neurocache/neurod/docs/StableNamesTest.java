@@ -3,8 +3,6 @@ package io.neurocache.neurod.docs;
 import static io.neurocache.neurod.docs.MarkdownFiles.PROJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.neurocache.neurod.common.config.Options;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +16,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Checks that stability.md promises exactly the recorded names, and that all of them still exist.
@@ -133,14 +133,14 @@ class StableNamesTest {
             return;
         }
         if (schema.has("$ref")) {
-            addProperties(path, document.at(schema.path("$ref").asText().substring(1)), document);
+            addProperties(path, document.at(schema.path("$ref").asString().substring(1)), document);
         }
         for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
             String name = path + "." + property.getKey();
             names.add(name);
             addProperties(name, property.getValue(), document);
         }
-        schema.path("examples").forEach(value -> names.add(path + ": " + value.asText()));
+        schema.path("examples").forEach(value -> names.add(path + ": " + value.asString()));
         schema.path("anyOf").forEach(form -> addProperties(path, form, document));
         addProperties(path, schema.path("items"), document);
         addProperties(path, schema.path("additionalProperties"), document);

@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -33,6 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The dashboard as served by a node, and the API that its pages use. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -315,7 +315,7 @@ class DashboardIT {
             JsonNode schema =
                     path.getValue().at("/get/responses/200/content/application~1json/schema");
             if (schema.has("$ref")) {
-                ObjectNode whole = schema.deepCopy();
+                ObjectNode whole = schema.asObject().deepCopy();
                 whole.set("components", api.get("components"));
                 String query = path.getKey().endsWith("explain") ? "?url=/cache/a" : "?key=a";
                 String reply =

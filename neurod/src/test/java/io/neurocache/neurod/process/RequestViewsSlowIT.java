@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.net.Socket;
@@ -27,6 +25,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.shredzone.acme4j.toolbox.JSON;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Compares two nodes' request statistics with a client's own counts, on two sites and through an
@@ -242,7 +242,7 @@ class RequestViewsSlowIT {
                         List<String> fields =
                                 List.of("route", "method", "uri", "status", "bytes", "cache")
                                         .stream()
-                                        .map(name -> line.path(name).asText())
+                                        .map(name -> line.path(name).asString())
                                         .toList();
                         if (!fields.getLast().equals("operator")) {
                             logged.merge(String.join(" ", fields), 1L, Long::sum);
@@ -325,7 +325,7 @@ class RequestViewsSlowIT {
                         .lines()
                         .toList()) {
             JsonNode event = JSON.readTree(line);
-            sums.merge(event.path("type").asText(), event.path(field).asLong(), Long::sum);
+            sums.merge(event.path("type").asString(), event.path(field).asLong(), Long::sum);
         }
         sums.remove("snapshot");
         return sums;
@@ -341,7 +341,7 @@ class RequestViewsSlowIT {
                         for (JsonNode outcome :
                                 JSON.readTree(text(node, "/admin/explain?url=" + url))
                                         .path("outcomes")) {
-                            shown.merge(url + " " + outcome.asText(), 1L, Long::sum);
+                            shown.merge(url + " " + outcome.asString(), 1L, Long::sum);
                         }
                     }
                     return shown;

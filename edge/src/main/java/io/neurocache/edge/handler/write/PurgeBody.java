@@ -1,23 +1,22 @@
 package io.neurocache.edge.handler.write;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.slab.Slab;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The parsed body of {@code POST /purge}. The body is a JSON object with exactly one of the fields
@@ -43,13 +42,14 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
     static final JsonMapper JSON =
             JsonMapper.builder(
                             JsonFactory.builder()
-                                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                                    .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
                                     .streamReadConstraints(
                                             StreamReadConstraints.builder()
                                                     .maxTokenCount(MAX_TOKENS)
                                                     .maxNameLength(MAX_FIELD_NAME_BYTES)
                                                     .build())
                                     .build())
+                    .configureForJackson2()
                     .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
                     .build();
 
@@ -104,26 +104,22 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
             Check.argument(
                     parser.nextToken() == JsonToken.START_OBJECT,
                     "The body must be a JSON object with " + TARGETS + ".");
-            JsonStreamContext top = parser.getParsingContext();
+            TokenStreamContext top = parser.streamReadContext();
             try {
                 JsonNode object = JSON.readTree(parser);
                 Check.argument(
                         parser.nextToken() == null, "Unexpected content after the JSON object.");
                 return object;
-            } catch (IOException e) {
-                String field = printable(String.valueOf(top.getCurrentName()));
+            } catch (JacksonException e) {
+                String field = printable(String.valueOf(top.currentName()));
                 check(parser.currentTokenCount() <= MAX_TOKENS, field, TOO_MANY);
                 Check.argument(
                         !(e instanceof MismatchedInputException),
                         "Duplicate field \"" + field + "\".");
                 throw e;
             }
-        } catch (IOException e) {
-            String message =
-                    e instanceof JsonProcessingException json
-                            ? json.getOriginalMessage()
-                            : String.valueOf(e.getMessage());
-            String line = message.lines().findFirst().orElse("");
+        } catch (JacksonException e) {
+            String line = e.getOriginalMessage().lines().findFirst().orElse("");
             throw new IllegalArgumentException(
                     "The body is not JSON: " + line + (line.endsWith(".") ? "" : "."), e);
         }
@@ -138,8 +134,8 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
 
     private static String string(String field, JsonNode value) {
         boolean isList = field.equals("keys") || field.equals("tags");
-        check(value.isTextual(), field, isList ? "must contain strings" : "must be a string");
-        String text = value.textValue();
+        check(value.isString(), field, isList ? "must contain strings" : "must be a string");
+        String text = value.stringValue();
         check(!text.isEmpty(), field, isList ? "contains an empty string" : "is empty");
         int max = field.equals("tags") ? CacheTag.MAX_TAG_CHARS : Slab.MAX_KEY_BYTES;
         check(text.length() <= max, field, "contains a string longer than " + max + " characters");

@@ -1,7 +1,6 @@
 package io.neurocache.edge.handler.write;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.neurocache.edge.model.coherence.Cluster;
 import java.time.Instant;
 import java.util.List;
@@ -25,10 +24,6 @@ record PurgeReply(long index, @Nullable Boolean found, @Nullable List<Node> pend
     }
 
     String toJson() {
-        try {
-            return PurgeBody.JSON.writeValueAsString(this);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the purge response as JSON", e);
-        }
+        return PurgeBody.JSON.writeValueAsString(this);
     }
 }

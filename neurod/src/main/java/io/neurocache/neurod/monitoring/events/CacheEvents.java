@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Publishes periodic events about this node's cache. Request summaries are published four times a
@@ -170,7 +170,7 @@ final class CacheEvents {
      * differ, the metrics are published just once every {@link #IDLE_SECONDS} seconds.
      */
     private void stats(ObjectNode all) {
-        ObjectNode relevant = all.objectNode().<ObjectNode>setAll(all).without(ALWAYS_CHANGING);
+        ObjectNode relevant = all.objectNode().setAll(all).without(ALWAYS_CHANGING);
 
         if (seconds >= (relevant.equals(lastStats) ? IDLE_SECONDS : BUSY_SECONDS)) {
             seconds = 0;

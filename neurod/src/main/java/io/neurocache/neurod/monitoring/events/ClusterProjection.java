@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Route;
@@ -17,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Derives this node's view of the cluster's state from the event stream. The view provides the

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.ClusterListener;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Owns this node's event bus and event archive, and connects them to the components that publish

@@ -1,8 +1,6 @@
 package io.neurocache.neurod.monitoring.metrics;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.neurod.common.http.Query;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Records the last seven days of traffic for this node, its peers and their origins, and provides
@@ -170,8 +170,8 @@ public final class MetricsHistory {
             if (!stats.equals(lastStats.put(other, stats))) {
                 Map<String, long[]> calls = new TreeMap<>();
                 for (JsonNode row : stats.path("origins")) {
-                    long[] numbers = {row.path("requests").asLong(), row.path("errors").asLong()};
-                    calls.put(row.path("origin").asText(), numbers);
+                    long[] numbers = {row.path("requests").asLong(0), row.path("errors").asLong(0)};
+                    calls.put(row.path("origin").asString(""), numbers);
                 }
                 add(other, second, columns(stats), calls);
             }
@@ -188,12 +188,13 @@ public final class MetricsHistory {
             JsonNode value = stats.at("/" + COLUMNS.get(i).replace('.', '/'));
             now[i] =
                     value.isObject()
-                            ? value.valueStream().mapToLong(JsonNode::asLong).sum()
-                            : value.asLong();
+                            ? value.valueStream().mapToLong(each -> each.asLong(0)).sum()
+                            : value.asLong(0);
         }
         long fetched =
-                cache.path("bytes_from_origin").asLong() + cache.path("bytes_from_peers").asLong();
-        now[now.length - 2] = cache.path("bytes_from_cache").asLong() / KIB;
+                cache.path("bytes_from_origin").asLong(0)
+                        + cache.path("bytes_from_peers").asLong(0);
+        now[now.length - 2] = cache.path("bytes_from_cache").asLong(0) / KIB;
         now[now.length - 1] = fetched / KIB;
         return now;
     }

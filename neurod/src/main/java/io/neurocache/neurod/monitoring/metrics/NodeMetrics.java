@@ -2,7 +2,6 @@ package io.neurocache.neurod.monitoring.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Collects the {@link Metrics} of a running node, renders them for {@code /metrics.json} and {@code

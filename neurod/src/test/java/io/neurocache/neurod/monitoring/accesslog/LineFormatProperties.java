@@ -3,8 +3,6 @@ package io.neurocache.neurod.monitoring.accesslog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlText;
@@ -16,6 +14,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.CharRange;
 import net.jqwik.api.constraints.StringLength;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Checks that any request produces exactly one machine-readable log line. */
 class LineFormatProperties {
@@ -29,8 +29,8 @@ class LineFormatProperties {
         String target = path.replace('?', 'q');
         String line = line(LineFormat.JSON, target, agent);
         JsonNode fields = MAPPER.readTree(line);
-        assertEquals(UrlText.of(target), fields.get("uri").textValue());
-        assertEquals(agent, fields.get("user_agent").textValue());
+        assertEquals(UrlText.of(target), fields.get("uri").stringValue());
+        assertEquals(agent, fields.get("user_agent").stringValue());
         assertEquals(line.length() - 1, line.indexOf('\n'));
     }
 

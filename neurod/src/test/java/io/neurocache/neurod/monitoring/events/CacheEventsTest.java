@@ -2,7 +2,6 @@ package io.neurocache.neurod.monitoring.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.testing.EndedResponse;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 class CacheEventsTest {
     @TempDir Path folder;

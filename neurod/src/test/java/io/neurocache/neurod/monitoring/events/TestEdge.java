@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
@@ -18,6 +17,7 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Creates test fixtures: a small edge without listeners, and a prediction status. */
 final class TestEdge {

@@ -3,21 +3,19 @@ package io.neurocache.neurod.monitoring.events;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Validates events against docs/reference/wire.schema.json. Confined to one thread. */
 final class WireSchema {
@@ -33,19 +31,15 @@ final class WireSchema {
     }
 
     static WireSchema read() {
-        try {
-            return new WireSchema((ObjectNode) new ObjectMapper().readTree(FILE.toFile()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new WireSchema((ObjectNode) new ObjectMapper().readTree(FILE.toFile()));
     }
 
     /** Returns the event types that a line may have. */
     List<String> types() {
         List<String> types = new ArrayList<>();
         text.get("$defs")
-                .fieldNames()
-                .forEachRemaining(name -> {
+                .propertyNames()
+                .forEach(name -> {
                     if (name.startsWith("line-")) {
                         types.add(name.substring("line-".length()));
                     }

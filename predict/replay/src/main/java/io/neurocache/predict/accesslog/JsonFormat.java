@@ -1,12 +1,13 @@
 package io.neurocache.predict.accesslog;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses access logs that have one JSON object per line. If a field holds an array, only the first
@@ -31,10 +32,10 @@ final class JsonFormat implements LogFormat {
             return null;
         }
         found.clear();
-        try (JsonParser parser = JSON.createParser(line)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), line)) {
             parser.nextToken();
             read(parser, "", 0);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return null;
         }
         // A line without a status is not a request. Caddy, for example, writes its other messages
@@ -48,10 +49,10 @@ final class JsonFormat implements LogFormat {
      * Reads the current JSON value into {@code found}, flattening nested objects into dotted names
      * such as {@code request.uri}.
      */
-    private void read(JsonParser parser, String name, int depth) throws IOException {
+    private void read(JsonParser parser, String name, int depth) {
         JsonToken start = parser.currentToken();
         if (start.isScalarValue() && start != JsonToken.VALUE_NULL) {
-            found.putIfAbsent(name, parser.getText());
+            found.putIfAbsent(name, parser.getString());
         } else if (start.isStructStart() && depth <= MAX_DEPTH && name.length() <= MAX_NAME_CHARS) {
             String prefix = depth == 0 ? "" : name + '.';
             while (!parser.nextValue().isStructEnd()) {

@@ -1,11 +1,11 @@
 package io.neurocache.predict.replay;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * The output format of a replay report. Cells that look like numbers are formatted as numbers, and
@@ -73,6 +73,8 @@ enum ReplayOutput {
     }
 
     private static String quotedJson(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        var quoted = new StringBuilder("\"");
+        JsonStringEncoder.getInstance().quoteAsString(text, quoted);
+        return quoted.append('"').toString();
     }
 }

@@ -2,15 +2,15 @@ package io.neurocache.cluster.admin;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.neurocache.raft.wire.Json;
 import java.io.IOException;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Converts the records of the admin API to and from JSON. Each JSON field is named after its record
@@ -21,11 +21,12 @@ import java.util.List;
 public final class AdminJson {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder(Json.factory(StreamReadConstraints.defaults()))
+                    .configureForJackson2()
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .withConfigOverride(String.class, type -> type.setSetterInfo(emptyForNull()))
-                    .withConfigOverride(List.class, type -> type.setSetterInfo(emptyForNull()))
+                    .withConfigOverride(String.class, type -> type.setNullHandling(emptyForNull()))
+                    .withConfigOverride(List.class, type -> type.setNullHandling(emptyForNull()))
                     .build();
 
     private AdminJson() {}
@@ -42,7 +43,7 @@ public final class AdminJson {
     public static String write(Object value) {
         try {
             return MAPPER.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "cannot convert this type to JSON: " + value.getClass(), e);
         }
@@ -54,7 +55,12 @@ public final class AdminJson {
      * @throws IOException if the document is not a single JSON value of that type
      */
     public static <T> T read(String json, Class<T> type) throws IOException {
-        T value = MAPPER.readValue(json, type);
+        T value;
+        try {
+            value = MAPPER.readValue(json, type);
+        } catch (JacksonException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         if (value == null) {
             throw new IOException("expected a JSON object, not null");
         }

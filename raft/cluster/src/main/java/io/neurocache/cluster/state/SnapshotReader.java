@@ -2,12 +2,6 @@ package io.neurocache.cluster.state;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Content;
@@ -29,6 +23,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Loads a snapshot written by {@link SnapshotWriter} into a state machine, one line at a time. The
@@ -41,12 +43,11 @@ final class SnapshotReader {
     private static final int MAX_STRING = Limits.MAX_VALUE_BYTES / 3 * 4 + 16;
 
     private static final JsonFactory FACTORY =
-            Json.factory(
-                            StreamReadConstraints.builder()
-                                    .maxNestingDepth(MAX_DEPTH)
-                                    .maxStringLength(MAX_STRING)
-                                    .build())
-                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+            Json.strictFactory(
+                    StreamReadConstraints.builder()
+                            .maxNestingDepth(MAX_DEPTH)
+                            .maxStringLength(MAX_STRING)
+                            .build());
 
     private final KvStateMachine machine;
     private long lastIncludedIndex;
@@ -73,9 +74,9 @@ final class SnapshotReader {
                 return deleted ? new Reply.Done() : KvResult.NOT_FOUND;
             } else if (casFailed) {
                 return KvResult.CAS_FAILED_BEFORE;
-            } else if (actual != null && actual.isTextual()) {
+            } else if (actual != null && actual.isString()) {
                 return KvResult.casFailed(
-                        new Content.Value(Json.decode(actual.textValue(), encoding)));
+                        new Content.Value(Json.decode(actual.stringValue(), encoding)));
             }
             Check.argument(actual != null && actual.isNull(), "unknown result type");
             return KvResult.casFailed(new Content.Absent());
@@ -93,25 +94,32 @@ final class SnapshotReader {
     static SnapshotMeta parse(InputStream in, JsonRecords.Reader<SnapshotMeta> reader)
             throws IOException {
         try (in;
-                JsonParser parser = FACTORY.createParser(in)) {
+                JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), in)) {
             return reader.read(parser);
-        } catch (JsonProcessingException
-                | ZipException
-                | EOFException
-                | IllegalArgumentException e) {
-            throw new SnapshotException("the snapshot is corrupt: " + problem(e), e);
+        } catch (JacksonIOException e) {
+            IOException cause = e.getCause();
+            // A failing disk must not be mistaken for a corrupt file.
+            throw cause instanceof ZipException || cause instanceof EOFException
+                    ? corrupt(cause)
+                    : cause;
+        } catch (JacksonException | IllegalArgumentException e) {
+            throw corrupt(e);
         }
+    }
+
+    private static SnapshotException corrupt(Exception cause) {
+        return new SnapshotException("the snapshot is corrupt: " + problem(cause), cause);
     }
 
     private static String problem(Exception e) {
         return switch (e) {
-            case JsonProcessingException json -> String.valueOf(json.getOriginalMessage());
+            case JacksonException json -> String.valueOf(json.getOriginalMessage());
             case EOFException _ -> "the file is truncated";
             default -> String.valueOf(e.getMessage());
         };
     }
 
-    static SnapshotMeta head(JsonParser in) throws IOException {
+    static SnapshotMeta head(JsonParser in) {
         Check.argument(in.nextToken() == JsonToken.START_OBJECT, "not a JSON object");
         Check.argument(
                 SnapshotWriter.FORMAT.equals(field(in, "format", String.class)), "unknown format");
@@ -123,7 +131,7 @@ final class SnapshotReader {
                 field(in, "configuration", Configuration.class));
     }
 
-    SnapshotMeta document(JsonParser in) throws IOException {
+    SnapshotMeta document(JsonParser in) {
         boolean isTableKept = machine.table.size() > 0;
         SnapshotMeta meta = head(in);
         lastIncludedIndex = meta.lastIncludedIndex();
@@ -155,20 +163,18 @@ final class SnapshotReader {
         return meta;
     }
 
-    private static <T> T field(JsonParser in, String name, Class<T> type) throws IOException {
+    private static <T> T field(JsonParser in, String name, Class<T> type) {
         moveTo(in, name);
         return JsonRecords.exactReader(type).read(in);
     }
 
     /** Reads the items of a JSON array one at a time, and returns how many there were. */
-    private static <T> long lines(JsonParser in, String name, Class<T> type, Consumer<T> consumer)
-            throws IOException {
+    private static <T> long lines(JsonParser in, String name, Class<T> type, Consumer<T> consumer) {
         return lines(in, name, JsonRecords.exactReader(type), consumer);
     }
 
     private static <T> long lines(
-            JsonParser in, String name, JsonRecords.Reader<T> reader, Consumer<T> consumer)
-            throws IOException {
+            JsonParser in, String name, JsonRecords.Reader<T> reader, Consumer<T> consumer) {
         Check.argument(moveTo(in, name) == JsonToken.START_ARRAY, name + " must be a list");
 
         long count = 0;
@@ -178,8 +184,8 @@ final class SnapshotReader {
         return count;
     }
 
-    private static JsonToken moveTo(JsonParser in, String name) throws IOException {
-        Check.argument(name.equals(in.nextFieldName()), "missing or misplaced \"" + name + "\"");
+    private static JsonToken moveTo(JsonParser in, String name) {
+        Check.argument(name.equals(in.nextName()), "missing or misplaced \"" + name + "\"");
         return in.nextToken();
     }
 
@@ -228,14 +234,14 @@ final class SnapshotReader {
      * Reads one key-value entry. The parsing is hand-written because mapping entries to a record
      * increases the loading time by a third.
      */
-    private KvEntry key(JsonParser in) throws IOException {
+    private KvEntry key(JsonParser in) {
         ByteString key = Json.decode(text(in, "key"), null);
         String text = text(in, "value");
-        String next = in.nextFieldName();
+        String next = in.nextName();
         String encoding = null;
         if ("encoding".equals(next)) {
-            encoding = String.valueOf(in.nextTextValue());
-            next = in.nextFieldName();
+            encoding = String.valueOf(in.nextStringValue());
+            next = in.nextName();
         }
         ByteString value = Json.decode(text, encoding);
         Check.argument(Limits.isKey(key), "invalid key");
@@ -246,11 +252,10 @@ final class SnapshotReader {
         return new KvEntry(key, value, index);
     }
 
-    private static String text(JsonParser in, String name) throws IOException {
-        boolean isText =
-                name.equals(in.nextFieldName()) && in.nextToken() == JsonToken.VALUE_STRING;
+    private static String text(JsonParser in, String name) {
+        boolean isText = name.equals(in.nextName()) && in.nextToken() == JsonToken.VALUE_STRING;
         Check.argument(isText, "each entry must have the string fields \"key\" and \"value\"");
-        return in.getText();
+        return in.getString();
     }
 
     /**

@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.Message;
@@ -32,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Fuzzes the readers of all frames on the Raft port: requests, replies and the frames of peers.
@@ -43,8 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 final class FrameFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 500);
-    private static final ObjectMapper JACKSON =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper JACKSON = new ObjectMapper();
 
     /** Surrounds a frame. It would complete many truncated frames for a reader that overruns. */
     private static final byte[] PADDING = "\"}]}".getBytes(UTF_8);
@@ -124,7 +122,7 @@ final class FrameFuzzTest {
         JsonNode items;
         try {
             items = JACKSON.readTree(frame).path("entries");
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             // The scanner leaves the syntax within a command to the state machine.
             return;
         }

@@ -70,7 +70,7 @@ class RequestProperties {
         } catch (WireException e) {
             assertNotEquals("", e.getMessage());
             assertFalse(
-                    e.getMessage().matches("(?s).*(java\\.|fasterxml|neurocache\\.).*"),
+                    e.getMessage().matches("(?s).*(java\\.|jackson|neurocache\\.).*"),
                     e.getMessage());
             assertNotNull(e.code());
             return null;

@@ -3,9 +3,9 @@ package io.neurocache.raft.wire;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * Marks a record component as optional for {@link JsonRecords}. A missing field is read as the

@@ -1,7 +1,5 @@
 package io.neurocache.raft.wire;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
@@ -10,6 +8,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Decodes the {@code entries} array, which is the last field of an AppendEntries frame. The array
@@ -91,14 +92,14 @@ final class EntryScanner {
         try (JsonParser parser =
                 Json.strictParser(ByteString.wrap(bytes, start, position - start))) {
             return internalEntry(parser);
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw PeerReader.invalid("an internal entry must be Noop or Reconfigure");
         }
     }
 
     private static Payload internalEntry(JsonParser parser) throws IOException {
         parser.nextToken();
-        String kind = parser.nextTextValue();
+        String kind = parser.nextStringValue();
         Payload payload;
         if ("Noop".equals(kind)) {
             payload = new Payload.Noop();

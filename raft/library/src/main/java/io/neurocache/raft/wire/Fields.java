@@ -1,7 +1,5 @@
 package io.neurocache.raft.wire;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.util.HashMap;
@@ -9,6 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The scalar fields of a JSON frame. All fields are collected before any of them is interpreted,
@@ -61,7 +62,7 @@ public final class Fields {
             if (parser.nextToken() != null) {
                 throw new IOException("unexpected data after the JSON object");
             }
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw fields.invalid("the frame must be a single JSON object in UTF-8");
         }
         fields.checkNoDuplicate();
@@ -69,7 +70,7 @@ public final class Fields {
     }
 
     private Fields read(JsonParser parser) throws IOException {
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             add(name, parser, parser.nextToken());
         }
         return this;
@@ -91,7 +92,7 @@ public final class Fields {
     private Object value(String name, JsonParser parser, @Nullable JsonToken token)
             throws IOException {
         return switch (token) {
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             case VALUE_NUMBER_INT ->
                     parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                             ? Special.UNSUPPORTED

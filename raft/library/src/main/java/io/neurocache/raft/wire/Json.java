@@ -1,18 +1,22 @@
 package io.neurocache.raft.wire;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Creates Jackson streaming parsers that accept only what the protocol allows: a single UTF-8
- * object nested at most {@link #MAX_DEPTH} levels deep.
+ * object nested at most {@link #MAX_DEPTH} levels deep. The parsers report invalid input with the
+ * unchecked {@link JacksonException}, which callers must catch.
  */
 public final class Json {
     /** The maximum nesting depth, including the outermost object. */
@@ -39,8 +43,7 @@ public final class Json {
 
     private static final JsonFactory FACTORY = factory(LIMITS);
     private static final JsonFactory STRICT =
-            factory(LIMITS.rebuild().maxTokenCount(MAX_TOKENS).build())
-                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+            strictFactory(LIMITS.rebuild().maxTokenCount(MAX_TOKENS).build());
 
     private Json() {}
 
@@ -52,10 +55,18 @@ public final class Json {
         return JsonFactory.builder()
                 // Do not intern field names, because clients could use them to fill the JVM's
                 // string table.
-                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES)
                 // Jackson would otherwise accept UTF-16 and UTF-32.
                 .disable(JsonFactory.Feature.CHARSET_DETECTION)
                 .streamReadConstraints(limits.rebuild().maxNameLength(MAX_NAME_BYTES).build())
+                .build();
+    }
+
+    /** Creates a factory like {@link #factory} whose parsers also reject duplicate fields. */
+    public static JsonFactory strictFactory(StreamReadConstraints limits) {
+        return factory(limits)
+                .rebuild()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build();
     }
 
@@ -80,13 +91,14 @@ public final class Json {
      * starts with an object. UTF-8 validation is skipped because the content was already validated
      * when it arrived from the client.
      */
-    static JsonParser peerParser(byte[] bytes, int offset, int length) throws IOException {
-        return FACTORY.createParser(bytes, offset, length);
+    static JsonParser peerParser(byte[] bytes, int offset, int length) {
+        return FACTORY.createParser(ObjectReadContext.empty(), bytes, offset, length);
     }
 
     /** Creates a parser that rejects duplicate fields and more than {@link #MAX_TOKENS} tokens. */
-    static JsonParser strictParser(ByteString json) throws IOException {
-        return STRICT.createParser(json.backing(), json.offset(), json.length());
+    static JsonParser strictParser(ByteString json) {
+        return STRICT.createParser(
+                ObjectReadContext.empty(), json.backing(), json.offset(), json.length());
     }
 
     /**

@@ -1,40 +1,9 @@
 package io.neurocache.raft.wire;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.InputCoercionException;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.cfg.MutableCoercionConfig;
-import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
-import com.fasterxml.jackson.databind.exc.InvalidNullException;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import io.neurocache.base.Check;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
@@ -51,6 +20,36 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MutableCoercionConfig;
+import tools.jackson.databind.exc.InvalidNullException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /**
  * Maps records to and from JSON with Jackson. A record's components define the format, and its
@@ -64,15 +63,18 @@ import org.jspecify.annotations.Nullable;
 public final class JsonRecords {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder(Json.factory(StreamReadConstraints.defaults()))
-                    .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                    // Jackson 3 would otherwise sort the fields and name enums differently.
+                    .configureForJackson2()
+                    .changeDefaultVisibility(each -> each.withIsGetterVisibility(Visibility.NONE))
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     // Inspect a record type only when a value of that type is read. This shortens
                     // startup, because most of the lists in a snapshot are usually empty.
                     .disable(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
-                    .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                    .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                     // Reject nulls as well as missing fields, which would otherwise default to null
                     // or 0.
-                    .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+                    .changeDefaultNullHandling(
+                            _ -> JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
                     .withCoercionConfigDefaults(JsonRecords::forbidCoercion)
                     .addMixIn(Configuration.class, ConfigurationFormat.class)
                     .addModule(
@@ -147,7 +149,7 @@ public final class JsonRecords {
     public static byte[] bytes(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot serialize a record as JSON", e);
         }
     }
@@ -166,7 +168,7 @@ public final class JsonRecords {
             throw new IllegalArgumentException(
                     "an object must not have more than " + Json.MAX_TOKENS + " names and values",
                     e);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("duplicate field, or invalid JSON", e);
         }
     }
@@ -184,6 +186,8 @@ public final class JsonRecords {
                 throw new IOException("unexpected data after the JSON object");
             }
             return value;
+        } catch (JacksonException e) {
+            throw new IOException(e.getOriginalMessage(), e);
         }
     }
 
@@ -192,9 +196,9 @@ public final class JsonRecords {
      *
      * @throws IllegalArgumentException if the value is not a valid record. The message does not
      *     mention Java classes.
-     * @throws IOException if the input is not valid JSON or cannot be read
+     * @throws JacksonException if the input is not valid JSON or cannot be read
      */
-    static <T> T read(JsonParser parser, Class<T> type) throws IOException {
+    static <T> T read(JsonParser parser, Class<T> type) {
         return read(parser, MAPPER.readerFor(type));
     }
 
@@ -215,41 +219,40 @@ public final class JsonRecords {
          * Reads the record at the parser's position.
          *
          * @throws IllegalArgumentException if the value is not a valid record
-         * @throws IOException if the input is not valid JSON or cannot be read
+         * @throws JacksonException if the input is not valid JSON or cannot be read
          */
-        T read(JsonParser parser) throws IOException;
+        T read(JsonParser parser);
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // The ObjectReader determines the type.
-    private static <T> T read(JsonParser parser, ObjectReader reader) throws IOException {
+    private static <T> T read(JsonParser parser, ObjectReader reader) {
         try {
             T value = reader.readValue(parser);
             Check.argument(value != null, "a value must not be null");
             return value;
-        } catch (JsonMappingException e) {
+        } catch (InputCoercionException e) {
+            throw new IllegalArgumentException(place(e) + " is out of range", e);
+        } catch (DatabindException e) {
             switch (e.getCause()) {
                 // Rethrow errors such as OutOfMemoryError instead of treating the input as invalid,
                 // because other servers will accept the same command.
                 case Error error -> throw error;
                 case IllegalArgumentException invalid -> throw invalid;
-                case InputCoercionException _ ->
-                        throw new IllegalArgumentException(place(e) + " is out of range", e);
-                case IOException failure -> throw failure;
                 case null, default -> throw new IllegalArgumentException(place(e) + problem(e), e);
             }
         }
     }
 
-    private static String place(JsonMappingException e) {
+    private static String place(JacksonException e) {
         String place = "the value";
-        for (JsonMappingException.Reference step : e.getPath()) {
-            String name = step.getFieldName();
+        for (JacksonException.Reference step : e.getPath()) {
+            String name = step.getPropertyName();
             place = name == null ? "an item of " + place : '"' + name + '"';
         }
         return place;
     }
 
-    private static String problem(JsonMappingException e) {
+    private static String problem(DatabindException e) {
         if (e instanceof InvalidNullException) {
             return " is missing or null";
         } else if (e instanceof UnrecognizedPropertyException) {
@@ -283,7 +286,7 @@ public final class JsonRecords {
         }
         try {
             return MAPPER.readValue(json, type);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("invalid default value for " + property.getName(), e);
         }
     }
@@ -292,24 +295,22 @@ public final class JsonRecords {
      * Deserializes a component that has a {@link Default}. Jackson creates a separate instance for
      * each such component.
      */
-    static final class DefaultReader extends JsonDeserializer<Object>
-            implements ContextualDeserializer {
+    static final class DefaultReader extends ValueDeserializer<Object> {
         @SuppressWarnings("NullAway.Init") // Set by createContextual, before any other call.
-        private JsonDeserializer<Object> present;
+        private ValueDeserializer<Object> present;
 
         private @Nullable Object absent;
 
         @Override
-        public DefaultReader createContextual(DeserializationContext context, BeanProperty property)
-                throws JsonMappingException {
+        public DefaultReader createContextual(
+                DeserializationContext context, BeanProperty property) {
             present = context.findContextualValueDeserializer(property.getType(), property);
             absent = defaultOf(property);
             return this;
         }
 
         @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context)
-                throws IOException {
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
             return present.deserialize(parser, context);
         }
 
@@ -319,16 +320,18 @@ public final class JsonRecords {
         }
 
         @Override
-        public Object getNullValue(DeserializationContext context) throws JsonMappingException {
+        public Object getNullValue(DeserializationContext context) {
             return context.reportInputMismatch(present.handledType(), "null");
         }
     }
 
     /** Omits a component from the output if it equals its {@link Default}. */
-    private static final class OmitDefaults extends BeanSerializerModifier {
+    private static final class OmitDefaults extends ValueSerializerModifier {
         @Override
         public List<BeanPropertyWriter> changeProperties(
-                SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> all) {
+                SerializationConfig config,
+                BeanDescription.Supplier type,
+                List<BeanPropertyWriter> all) {
             all.replaceAll(each -> each.getAnnotation(Default.class) == null ? each : omit(each));
             return all;
         }
@@ -337,11 +340,11 @@ public final class JsonRecords {
             Object absent = defaultOf(property);
             return new BeanPropertyWriter(property) {
                 @Override
-                public void serializeAsField(
-                        Object record, JsonGenerator out, SerializerProvider provider)
+                public void serializeAsProperty(
+                        Object record, JsonGenerator out, SerializationContext context)
                         throws Exception {
                     if (!Objects.equals(absent, get(record))) {
-                        super.serializeAsField(record, out, provider);
+                        super.serializeAsProperty(record, out, context);
                     }
                 }
             };
@@ -352,20 +355,18 @@ public final class JsonRecords {
      * Writes strings as UTF-8 without escaping non-ASCII characters. An unpaired surrogate is
      * replaced with a question mark.
      */
-    private static final class TextWriter extends JsonSerializer<String> {
+    private static final class TextWriter extends ValueSerializer<String> {
         @Override
-        public void serialize(String text, JsonGenerator out, SerializerProvider provider)
-                throws IOException {
+        public void serialize(String text, JsonGenerator out, SerializationContext context) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             out.writeUTF8String(bytes, 0, bytes.length);
         }
     }
 
     /** Reads strings and rejects any string that cannot be encoded in UTF-8. */
-    private static final class TextReader extends JsonDeserializer<String> {
+    private static final class TextReader extends ValueDeserializer<String> {
         @Override
-        public String deserialize(JsonParser parser, DeserializationContext context)
-                throws IOException {
+        public String deserialize(JsonParser parser, DeserializationContext context) {
             String text = text(parser, context);
             Check.argument(Json.isUnicode(text), "a string has an unpaired surrogate");
             return text;
@@ -377,10 +378,9 @@ public final class JsonRecords {
         }
     }
 
-    private static String text(JsonParser parser, DeserializationContext context)
-            throws IOException {
+    private static String text(JsonParser parser, DeserializationContext context) {
         return parser.hasToken(JsonToken.VALUE_STRING)
-                ? parser.getText()
+                ? parser.getString()
                 : context.reportInputMismatch(String.class, "not a string");
     }
 
@@ -390,8 +390,7 @@ public final class JsonRecords {
     }
 
     /** Reads a {@link ByteString} in the encoding specified by {@link Encoded}. */
-    private static final class BytesReader extends JsonDeserializer<ByteString>
-            implements ContextualDeserializer {
+    private static final class BytesReader extends ValueDeserializer<ByteString> {
         private final As encoding;
 
         BytesReader(As encoding) {
@@ -404,8 +403,7 @@ public final class JsonRecords {
         }
 
         @Override
-        public ByteString deserialize(JsonParser parser, DeserializationContext context)
-                throws IOException {
+        public ByteString deserialize(JsonParser parser, DeserializationContext context) {
             String text = text(parser, context);
             if (encoding == As.UTF8 && !Json.isUnicode(text)) {
                 throw new InvalidKeyException("a key contains an unpaired surrogate");
@@ -424,8 +422,7 @@ public final class JsonRecords {
     }
 
     /** Writes a {@link ByteString} in the encoding specified by {@link Encoded}. */
-    private static final class BytesWriter extends JsonSerializer<ByteString>
-            implements ContextualSerializer {
+    private static final class BytesWriter extends ValueSerializer<ByteString> {
         private final As encoding;
 
         BytesWriter(As encoding) {
@@ -433,13 +430,12 @@ public final class JsonRecords {
         }
 
         @Override
-        public BytesWriter createContextual(SerializerProvider provider, BeanProperty property) {
+        public BytesWriter createContextual(SerializationContext context, BeanProperty property) {
             return new BytesWriter(encoding(property));
         }
 
         @Override
-        public void serialize(ByteString bytes, JsonGenerator out, SerializerProvider provider)
-                throws IOException {
+        public void serialize(ByteString bytes, JsonGenerator out, SerializationContext context) {
             switch (encoding) {
                 case UTF8 -> out.writeUTF8String(bytes.backing(), bytes.offset(), bytes.length());
                 case HEX -> out.writeString(HexFormat.of().formatHex(bytes.array()));

@@ -1,7 +1,5 @@
 package io.neurocache.raft.wire;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
@@ -16,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Decodes the frames that servers send to each other.
@@ -59,7 +60,7 @@ public final class PeerReader {
             return reader.frame();
         } catch (WireException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw invalid("a peer's frame must be a single JSON object in UTF-8");
         } catch (IllegalArgumentException e) {
             // A record constructor has rejected a value, such as a server ID of 0.
@@ -73,9 +74,7 @@ public final class PeerReader {
         }
         try (JsonParser parser = Json.peerParser(bytes, offset, length)) {
             parser.nextToken();
-            for (String name = parser.nextFieldName();
-                    name != null;
-                    name = parser.nextFieldName()) {
+            for (String name = parser.nextName(); name != null; name = parser.nextName()) {
                 JsonToken token = parser.nextToken();
                 if (name.equals("entries") && token == JsonToken.START_ARRAY) {
                     int at = offset + (int) parser.currentTokenLocation().getByteOffset();
@@ -101,8 +100,7 @@ public final class PeerReader {
     }
 
     /** Consumes the object at the parser's position and returns a copy of its raw bytes. */
-    private static ByteString object(JsonParser parser, byte[] bytes, int offset)
-            throws IOException {
+    private static ByteString object(JsonParser parser, byte[] bytes, int offset) {
         int from = offset + (int) parser.currentTokenLocation().getByteOffset();
         parser.skipChildren();
         int to = offset + (int) parser.currentLocation().getByteOffset();

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neurod.common.json.Measured;
 import io.neurocache.raft.wire.Default;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The type-specific content of an event. Each implementing record defines the JSON format of one

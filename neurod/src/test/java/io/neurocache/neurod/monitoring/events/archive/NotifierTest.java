@@ -5,10 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -18,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class NotifierTest {
     private static final int UNREACHABLE = 0;
@@ -45,12 +44,8 @@ class NotifierTest {
     }
 
     private CompletableFuture<Integer> receive(int from, byte[] json) {
-        try {
-            bodies.add(new ObjectMapper().readTree(new String(json, UTF_8)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        posts.add("n" + from + " " + bodies.getLast().path("state").asText());
+        bodies.add(new ObjectMapper().readTree(new String(json, UTF_8)));
+        posts.add("n" + from + " " + bodies.getLast().path("state").asString());
         return status == UNREACHABLE
                 ? CompletableFuture.failedFuture(new ConnectException("chat.example/secret"))
                 : CompletableFuture.completedFuture(status);
@@ -68,8 +63,8 @@ class NotifierTest {
         assertEquals(List.of("n1 started"), posts);
         nodes.run(200);
         assertEquals(List.of("n1 started", "n1 ended"), posts);
-        assertEquals("It fails. Look.", bodies.getFirst().path("text").asText());
-        assertEquals("Resolved after 3 min: It fails.", bodies.getLast().path("text").asText());
+        assertEquals("It fails. Look.", bodies.getFirst().path("text").asString());
+        assertEquals("Resolved after 3 min: It fails.", bodies.getLast().path("text").asString());
         assertEquals("[1,2,3]", bodies.getLast().at("/incident/nodes").toString());
     }
 
