@@ -93,7 +93,8 @@ jobs:
         option: ["", --day, --day --stress]
     # The suite uses Debian's packages of the applications, and needs privileges to create namespaces.
     container:
-      image: node:22-bookworm
+      # The ordinary day includes Ghost, which does not run on Node.js 26.
+      image: node:${{ matrix.option && '22' || '26' }}-bookworm
       options: --privileged
     steps:
       - uses: actions/checkout@v4
@@ -119,7 +120,7 @@ jobs:
     timeout-minutes: 60
     # The suites use Debian's nginx and varnishtest, and need privileges to create namespaces.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged
     steps:
       - uses: actions/checkout@v4

@@ -138,7 +138,7 @@ public final class QuicPair implements AutoCloseable {
         deliver(clientSocket, visibleClient, serverSocket);
     }
 
-    void deliverToClient() {
+    private void deliverToClient() {
         deliver(serverSocket, SERVER, clientSocket);
     }
 
