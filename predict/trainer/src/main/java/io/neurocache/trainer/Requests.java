@@ -67,11 +67,6 @@ record Requests(Trace trace, int[] indexes, double[] times) {
         return indexes.length;
     }
 
-    /** Returns an exclusive upper bound for the values that {@link #key} returns. */
-    int keys() {
-        return trace.keys();
-    }
-
     /** Returns a request's time in seconds, relative to the first request. */
     double time(int request) {
         return times[request];
