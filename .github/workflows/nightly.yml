@@ -93,8 +93,7 @@ jobs:
         option: ["", --day, --day --stress]
     # The suite uses Debian's packages of the applications, and needs privileges to create namespaces.
     container:
-      # The ordinary day includes Ghost, which does not run on Node.js 26.
-      image: node:${{ matrix.option && '22' || '26' }}-bookworm
+      image: node:26-bookworm
       options: --privileged
     steps:
       - uses: actions/checkout@v4

@@ -1,6 +1,7 @@
 """The sites of the ordinary day. They add content, a customer and a database server to the applications."""
 
 import json
+import os
 import shutil
 from abc import abstractmethod
 
@@ -12,7 +13,7 @@ from browser import Browser, OriginVisitor
 from database import Database
 from day import content
 from day.content import ARTICLES
-from system import INSTALLS, SUITE, download_directory, eventually, expect, run
+from system import INSTALLS, SUITE, download_directory, eventually, install_conda_package, run
 
 # Like the editor's name, the customer's name must not appear on any public page.
 CUSTOMER = "Bartholomew"
@@ -111,17 +112,18 @@ class GhostMagazine(Site):
 
     VERSION = "6.65.0"
     RELEASE = INSTALLS / f"ghost-{VERSION}"
+    # Ghost does not support Node.js 26, so it gets its own copy of an older release.
+    OLDER_NODE = {"PATH": f"{INSTALLS}/nodejs/bin:{os.environ['PATH']}"}
 
     @classmethod
     def install(cls):
-        version = run("node", "--print", "process.versions.node").strip()
-        expect(version.startswith(("22.", "24.")), f"Ghost requires Node.js 22 or 24, but the PATH has {version}")
+        install_conda_package("nodejs", "24")
         if not cls.RELEASE.exists():
             with download_directory(cls.RELEASE.name) as directory:
                 run("npm", "pack", f"ghost@{cls.VERSION}", cwd=directory)
                 run("tar", "--extract", "--file", f"{cls.RELEASE.name}.tgz", cwd=directory)
                 run("npx", "--yes", "pnpm@12.4.2", "install", "--prod", "--frozen-lockfile", "--ignore-scripts",
-                    cwd=directory / "package")
+                    cwd=directory / "package", env=cls.OLDER_NODE)
                 (directory / "package").rename(cls.RELEASE)
 
     def start(self):
@@ -130,7 +132,7 @@ class GhostMagazine(Site):
         if self.is_new:
             shutil.copytree(self.RELEASE / "content", self.directory / "content")
             content.write_files(self.directory / "content/images")
-        variables = {
+        variables = self.OLDER_NODE | {
             "NODE_ENV": "production", "ACCESS_LOG": self.access_log, "url": self.url, "server__port": str(self.port),
             "database__connection__socketPath": self.database.socket, "database__connection__database": "site",
             "paths__contentPath": self.directory / "content", "logging__transports": '["stdout"]',

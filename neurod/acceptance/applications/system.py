@@ -70,14 +70,14 @@ def install_debian_packages(packages):
         run("apt-get", "install", "-y", "--no-install-recommends", *missing, env={"DEBIAN_FRONTEND": "noninteractive"})
 
 
-def install_conda_package(name):
+def install_conda_package(name, version="*"):
     """Installs a program that Debian lacks from conda-forge, so that its commands are in INSTALLS/name/bin."""
     stamp = INSTALLS / name / "installed"
     if stamp.exists():
         return
     expect(shutil.which("micromamba"), f"installing {name} requires micromamba; see https://mamba.readthedocs.io")
     print(f"== installing {name}")
-    run("micromamba", "create", "--yes", "--prefix", stamp.parent, "--channel", "conda-forge", name)
+    run("micromamba", "create", "--yes", "--prefix", stamp.parent, "--channel", "conda-forge", f"{name}={version}")
     stamp.touch()
 
 
