@@ -147,6 +147,15 @@ final class DownloadIT {
     }
 
     @Test
+    void aMissingLibraryIsNamedWithItsPackage() throws Exception {
+        byte[] archive = pin("jdk", "echo 'libatomic.so.1: cannot open shared object file'; false");
+        Process download = download("");
+        respond(nextRequest(), 200, archive);
+
+        assertFailedCleanly(download, "install the package libatomic1");
+    }
+
+    @Test
     void anInterruptedDownloadLeavesNothingBehind() throws Exception {
         byte[] archive = pin("jdk", "true");
         Process download = download("");
