@@ -90,7 +90,7 @@ def check(kinds, minutes, logs):
         for name in (PAGE_HITS, AUTOMATIC_PURGES):
             expect(soak.counts[f"{name} on {site.host}"], f"{site.host} had no {name}")
         is_refreshed = any(origin.endswith(f":{site.application.port}") for origin in soak.refreshed)
-        expect(is_refreshed or site.application.key not in WARM_SITES, f"no page of {site.host} was refreshed")
+        expect(is_refreshed or site.application.key not in WARM_SITES, f"no refresh was sent to {site.host}")
     displaced = sum(server.evicted + server.rejected for server in soak.servers)
     expect(
         displaced >= MIN_DISPLACED and all(server.evicted for server in soak.servers),
@@ -355,7 +355,7 @@ class Soak(ExitStack):
         self.home = self.new_directory()
         self.counts = Counter(dict.fromkeys(["responses", "hits", *VIOLATIONS], 0))
         self.memory, self.live_heap = [], []
-        # The origins from which any node has refreshed a page.
+        # The origins to which any node has sent a refresh.
         self.refreshed = set()
         self.lock = threading.Lock()
         self.stopped = threading.Event()

@@ -306,10 +306,7 @@ public final class Http3RawClient implements AutoCloseable {
         return frame;
     }
 
-    /**
-     * Sends the FIN together with the frame's last byte, because quiche may lose a FIN that is sent
-     * alone.
-     */
+    /** Sends the FIN together with the frame's last byte, as browsers do. */
     private static ChannelFuture writeLast(Channel stream, Object frame) {
         ChannelPromise last = stream.newPromise();
         var fin =
