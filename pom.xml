@@ -43,7 +43,7 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Libraries -->
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <netty.version>4.2.22.Final</netty.version>
     <brotli4j.version>1.24.0</brotli4j.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -88,7 +88,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <spotless.version>3.12.0</spotless.version>
-    <exec-maven.version>3.7.0</exec-maven.version>
+    <exec-maven.version>3.8.1</exec-maven.version>
     <maven-checkstyle.version>3.6.0</maven-checkstyle.version>
     <maven-clean.version>3.5.0</maven-clean.version>
     <maven-compiler.version>3.16.0</maven-compiler.version>
