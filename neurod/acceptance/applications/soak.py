@@ -137,16 +137,22 @@ class Server(Node):
         self.evicted += metrics["storage"]["evictions"]
         self.rejected += metrics["cache"]["not_admitted"]
 
+    def log_collections(self):
+        """Starts to log the garbage collections, which show whether a step in memory use comes from the heap."""
+        self._jcmd("VM.log", f"output={self.soak.logs / 'gc.log'}", "what=gc,gc+ergo+heap=debug", "decorators=utctime")
+
     def live_heap_mib(self):
         """Forces a full garbage collection, logs the remaining objects by class, and returns their total size."""
-        jcmd = Path(f"/proc/{self.process.pid}/exe").resolve().with_name("jcmd")
-        histogram = run(jcmd, str(self.process.pid), "GC.class_histogram")
+        histogram = self._jcmd("GC.class_histogram")
         (self.soak.logs / f"heap-{time.time():.0f}.txt").write_text(histogram)
         return int(re.search(r"^Total +\d+ +(\d+)", histogram, re.MULTILINE)[1]) / MIB
 
     def anonymous_mib(self):
         """Returns the node's resident memory without the cache file, which the kernel can reclaim."""
         return int(re.search(r"RssAnon:\s+(\d+)", Path(f"/proc/{self.process.pid}/status").read_text())[1]) // 1024
+
+    def _jcmd(self, *command):
+        return run(Path(f"/proc/{self.process.pid}/exe").resolve().with_name("jcmd"), str(self.process.pid), *command)
 
 
 class BalancedVisitor(Visitor):
@@ -464,6 +470,7 @@ class Soak(ExitStack):
     def _watch_memory(self):
         """Records node 1's memory usage every second, and returns when the test's time is up."""
         server, start = self.servers[0], time.monotonic()
+        server.log_collections()
         with open(self.logs / "memory.csv", "w", buffering=1) as log:
             for end in (start + self.seconds / 4, start + self.seconds):
                 while time.monotonic() < end:
