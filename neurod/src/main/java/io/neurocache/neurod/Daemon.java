@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
  *       independently. The files are also checked for changes every 2 seconds.
  *   <li>Every hour, certificate files are reread, and development certificates that are about to
  *       expire are renewed.
- *   <li>Every 10 seconds, maintenance tasks release unused heap and, if a save is due, write the
- *       eviction model to disk.
+ *   <li>Every 10 seconds, the daemon calls {@link Node#checkpoint}, which also writes the eviction
+ *       model to disk if a save is due.
  *   <li>On SIGTERM, {@code /health} starts to return 503 and responses carry {@code Connection:
  *       close}. After the {@link DrainDelay}, the node stops accepting connections, gives in-flight
  *       requests up to 30 seconds to finish, and closes. The exit code is 0, or 1 if the shutdown
