@@ -2,7 +2,8 @@ application: Any application
 summary: >-
   Pages are cached for visitors without a session, even if they are marked private or set a cookie.
   By default, they are fresh for a minute, and are served for up to an hour while they are refreshed.
-  Pages with a form or a random value pass through. A signed-in visitor's write expires the pages.
+  Pages with a form or a query, or that differ between guests, pass through.
+  A signed-in visitor's write expires the pages.
 
 sharing: guest-pages
 # The lifetime is short, because changes that do not pass through the node expire nothing.

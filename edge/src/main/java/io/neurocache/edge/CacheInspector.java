@@ -291,7 +291,7 @@ public final class CacheInspector {
                         && copy.status() == 200
                         && copy.freshness().source().isExplicit()
                         && !copy.freshness().isNeverFresh();
-        return new OtherPages(isHomeCacheable, pageProblems.formsEverywhere(route.site()));
+        return new OtherPages(isHomeCacheable, pageProblems.everywhere(route.site()));
     }
 
     private UrlReport report(

@@ -142,6 +142,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Standings standings;
     private final CrowdControl crowds;
     private final PageProblems pageProblems;
+    private final PageInspector pageInspector;
     private final Invalidator invalidator;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
@@ -242,8 +243,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         Path marksFile = Path.of(storage.slab().home() + ".marks");
         ToLongFunction<String> hashOf = key -> store.slab().keyHash(CacheKey.bytes(key));
-        upstreams.addWrapper(
-                new PageInspector(context.clock(), pageProblems, hashOf, marksFile, inspections));
+        pageInspector =
+                new PageInspector(context.clock(), pageProblems, hashOf, marksFile, inspections);
+        upstreams.addWrapper(pageInspector);
         // The watcher is closer to the origin than the inspector, which holds responses back.
         delays = new DelayWatcher(context.clock(), originRefusals, hashOf);
         upstreams.addWrapper(delays);
@@ -416,8 +418,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
         learnedCookies().configure(next);
-        var local =
-                new LocalState(traffic::series, learnedCookies(), pageProblems::passesTokenPages);
+        var local = new LocalState(traffic::series, learnedCookies(), pageInspector::hasOwnPageGot);
         Routes previous =
                 routes.getAndSet(
                         next.equals(Routes.PENDING)
@@ -432,7 +433,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         refusedPurges.clear();
         originRefusals.clear();
         delays.routesReplaced();
-        pageProblems.clear();
+        pageInspector.routesReplaced();
         standings.routesReplaced(next);
         upstreams.origins().configure(next.originGroups());
         poller.routesReplaced();

@@ -44,9 +44,12 @@ public final class Cookies {
 
     /** Returns the {@code name=value} pairs in a response's Set-Cookie headers. */
     public static List<String> setBy(Fields response) {
-        return response.all("Set-Cookie").stream()
-                .map(line -> Tokens.trim(line.split(";", 2)[0]))
-                .toList();
+        return response.all("Set-Cookie").stream().map(Cookies::pairOf).toList();
+    }
+
+    /** Returns the {@code name=value} pair in a Set-Cookie line. */
+    public static String pairOf(String line) {
+        return Tokens.trim(line.split(";", 2)[0]);
     }
 
     /** Returns whether the cookie with the given name is known not to sign a visitor in. */

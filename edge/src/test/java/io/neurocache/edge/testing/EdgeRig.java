@@ -53,6 +53,10 @@ import java.util.function.Function;
  * TLS and peers: tests of caching use {@link VirtualEdge}.
  */
 public final class EdgeRig implements AutoCloseable {
+    /** The header lines by which the node recognizes a browser. */
+    public static final List<String> BROWSER =
+            List.of("User-Agent: Mozilla/5.0", "Sec-Fetch-Dest: document");
+
     public static final long SLAB_BYTES = 64L << 20;
     static final ServerCertificate CERTIFICATE = certificate();
 

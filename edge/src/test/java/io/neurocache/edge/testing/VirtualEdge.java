@@ -40,6 +40,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,7 @@ public final class VirtualEdge implements AutoCloseable {
     private final LocalCatalog catalog;
     private final EdgeCore edge;
     private MemoryServer server;
+    private boolean isBrowser;
 
     /** Starts an edge that routes every path to one origin. */
     public static VirtualEdge start(Path folder, FakeOrigin origin) throws IOException {
@@ -179,7 +181,9 @@ public final class VirtualEdge implements AutoCloseable {
                 Files.exists(lastStop)
                         ? Instant.parse(Files.readString(lastStop)).plus(RESTART)
                         : FIRST_START;
-        environment = new LoopEnvironment(time.loop(), start, new SplittableRandom(1));
+        // With the same numbers after a restart, a new variant would get the ID of a stored one.
+        var random = new SplittableRandom(1 + Duration.between(FIRST_START, start).toMillis());
+        environment = new LoopEnvironment(time.loop(), start, random);
         origins =
                 new OriginPool(
                         time.loop(),
@@ -230,6 +234,15 @@ public final class VirtualEdge implements AutoCloseable {
                         TestOptions.on(EdgeRig.config(Limits.DEFAULTS).listen()).build(),
                         time.loop(),
                         handler);
+    }
+
+    /**
+     * Makes the requests that name no User-Agent look like a browser's, because only a browser
+     * confirms a page without a lifetime.
+     */
+    public VirtualEdge inBrowser() {
+        isBrowser = true;
+        return this;
     }
 
     public EdgeCore edge() {
@@ -329,13 +342,19 @@ public final class VirtualEdge implements AutoCloseable {
         if (content.length > 0 || method.equals("PUT") || method.equals("POST")) {
             lines.add("Content-Length: " + content.length);
         }
-        return call(EdgeRig.head(method, "127.0.0.1:" + PORT, path, lines), content);
+        return call(EdgeRig.head(method, "127.0.0.1:" + PORT, path, asSent(lines)), content);
+    }
+
+    private List<String> asSent(List<String> lines) {
+        return isBrowser && lines.stream().noneMatch(line -> line.startsWith("User-Agent:"))
+                ? Stream.concat(lines.stream(), EdgeRig.BROWSER.stream()).toList()
+                : lines;
     }
 
     /** See {@link EdgeRig#ask}. */
     public String ask(String method, String host, String target, String... fields)
             throws IOException {
-        return call(EdgeRig.head(method, host, target, List.of(fields)), new byte[0]).raw();
+        return call(EdgeRig.head(method, host, target, asSent(List.of(fields))), new byte[0]).raw();
     }
 
     /**

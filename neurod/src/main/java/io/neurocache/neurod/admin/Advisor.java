@@ -12,7 +12,7 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Obstacle.Kind;
 import io.neurocache.edge.model.insight.OriginResponse;
-import io.neurocache.edge.model.insight.PageProblems.FormsEverywhere;
+import io.neurocache.edge.model.insight.PageProblems.Everywhere;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis.Change;
@@ -46,13 +46,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param site the site, or null if a site's settings would not apply to the requests
  * @param isOnlySite whether commands can omit the site's name
- * @param forms the forms that nearly all of the site's pages have, or null
+ * @param everywhere what keeps nearly all of the site's pages out of the cache, or null
  * @param url the URL that the advice is for, or null if it is for all of the site's pages
  */
 record Advisor(
         @Nullable Site site,
         boolean isOnlySite,
-        @Nullable FormsEverywhere forms,
+        @Nullable Everywhere everywhere,
         @Nullable UrlReport url) {
     /** The header to suggest for a response that needs a lifetime. */
     static final String LIFETIME = "CDN-Cache-Control: max-age=60";
@@ -88,7 +88,7 @@ record Advisor(
                     Kind.NO_LIFETIME,
                     Kind.FORM,
                     Kind.RANDOM_VALUE,
-                    Kind.CSRF_TOKEN,
+                    Kind.QUERY,
                     Kind.INCOMPLETE,
                     Kind.NODE_REFUSED,
                     Kind.OTHER);
@@ -126,13 +126,13 @@ record Advisor(
         return new Advisor(
                 hasSiteOrigin ? site : null,
                 report.isOnlySite(),
-                report.otherPages().forms(),
+                report.otherPages().everywhere(),
                 report);
     }
 
     /** Returns an advisor that also knows what a report says about the site's other pages. */
     Advisor knowing(UrlReport report) {
-        return new Advisor(site, isOnlySite, report.otherPages().forms(), url);
+        return new Advisor(site, isOnlySite, report.otherPages().everywhere(), url);
     }
 
     /**
@@ -218,8 +218,18 @@ record Advisor(
                 counts.keySet().stream()
                         .filter(isUncacheable)
                         .max(Comparator.comparingDouble(counts::get))
-                        .orElse(forms == null ? null : new Obstacle(Kind.FORM, ""));
+                        .orElse(everywhere == null ? null : obstacleOf(everywhere));
         return new Guests(blocked, cacheable, obstacle);
+    }
+
+    private static Obstacle obstacleOf(Everywhere pages) {
+        Kind kind =
+                switch (pages.reason()) {
+                    case FORM -> Kind.FORM;
+                    case QUERY -> Kind.QUERY;
+                    default -> Kind.SET_COOKIE;
+                };
+        return new Obstacle(kind, "");
     }
 
     private static double sum(Map<Obstacle, Double> counts, Predicate<Obstacle> which) {
@@ -371,15 +381,25 @@ record Advisor(
                             unlessJson(addLifetime(preset)),
                             null);
             case FORM ->
-                    new Advice("Pages have a form that may need a session", ignoreForms(), null);
+                    new Advice(
+                            "Pages have a form that may need a session",
+                            forAll(Kind.FORM, UnfitPages.FOR_FORM),
+                            null);
+            case QUERY ->
+                    new Advice(
+                            "Pages have a query in their URL",
+                            forAll(Kind.QUERY, UnfitPages.FOR_QUERY),
+                            null);
             case RANDOM_VALUE ->
                     new Advice(
-                            "Pages have " + UnfitPages.randomValue(name), acceptValue(name), null);
-            case CSRF_TOKEN ->
-                    new Advice(
-                            "Pages with a CSRF token pass through for an hour, because guests'"
-                                    + " writes were rejected",
-                            UnfitPages.FOR_CSRF_TOKEN);
+                            "Pages differ in every render" + UnfitPages.place(name),
+                            new Change(
+                                    "A page without a lifetime is shared only if all guests get the"
+                                        + " same bytes. This command shows whether you can accept"
+                                        + " the difference, and at which risk:",
+                                    "neuroctl status",
+                                    Target.SHELL),
+                            null);
             case INCOMPLETE ->
                     new Advice(
                             "Pages are cut off before their </html>, or cannot be read",
@@ -438,14 +458,18 @@ record Advisor(
             case FIRST_VISIT ->
                     new Advice(
                             "Pages are not stored yet on their first visits",
-                            "This improves as the cache fills. Most pages take two visits. If a"
-                                + " query parameter makes every URL new without changing the page,"
-                                + " add it to ignore-query.");
+                            "This improves as the cache fills. Most pages take two visits, and one"
+                                + " without a lifetime must first be opened in a browser, not with"
+                                + " curl. If a query parameter makes every URL new without changing"
+                                + " the page, add it to ignore-query.");
         };
     }
 
     /** Frameworks such as Django set the cookie for a CSRF token only on pages that have a form. */
     private Advice forSetCookie(String names) {
+        if (isForPages() && preset().orElse(null) == Preset.GENERIC) {
+            return new Advice("Pages give all guests the same cookie", UnfitPages.FOR_SAME_COOKIE);
+        }
         if (isForPages() && names.matches("(?i).*[cx]srf.*")) {
             return new Advice(
                     "Pages have a form that needs " + cookies(names),
@@ -467,25 +491,21 @@ record Advisor(
                 : other;
     }
 
-    /** This advice is not a {@link Fix}, because the operator has to try the form first. */
-    private Change ignoreForms() {
-        if (forms == null) {
-            return Change.of(UnfitPages.FOR_FORM);
-        }
-        String command = UnfitPages.commandToIgnore(forms);
-        return new Change(
-                UnfitPages.forForms(forms),
-                command,
-                command.isEmpty() ? Target.NOTHING : Target.SHELL);
+    /** Returns the site's own remedy if nearly all of its pages have the given obstacle. */
+    private Change forAll(Kind kind, String otherwise) {
+        return everywhere != null && obstacleOf(everywhere).kind() == kind
+                ? toRun(UnfitPages.forAll(everywhere))
+                : Change.of(otherwise);
     }
 
-    /** This advice is not a {@link Fix}, because one click must not be able to share a session. */
-    private Change acceptValue(String textBefore) {
-        String command =
-                site == null ? "" : UnfitPages.commandToAccept(site.hosts().getFirst(), textBefore);
-        return command.isEmpty()
-                ? Change.of(UnfitPages.FOR_RANDOM_VALUE)
-                : new Change(UnfitPages.FOR_RANDOM_VALUE, command, Target.SHELL);
+    /**
+     * Such advice is never a {@link Fix}, because one click must not be able to share a session.
+     */
+    static Change toRun(UnfitPages.Remedy remedy) {
+        return new Change(
+                remedy.text(),
+                remedy.command(),
+                remedy.command().isEmpty() ? Target.NOTHING : Target.SHELL);
     }
 
     private static String cookies(String names) {

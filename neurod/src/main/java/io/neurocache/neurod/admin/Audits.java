@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * @param personalized the pages that the node knows to differ between visitors
  * @param observed the sites that the node is observing
- * @param withRandomValue for each site, the latest page that had a value that may be a session
+ * @param withRandomValue for each site, the latest page that differed in every render
  */
 record Audits(
         Map<String, AuditLog.Report> sites,
@@ -124,8 +124,8 @@ record Audits(
     }
 
     private static String randomValue(PageProblems.Unfit page) {
-        return "Warning: %s has %s. The value may be a session, so pages like this one would not be cached. Run neuroctl status for advice."
-                .formatted(page.url(), UnfitPages.randomValue(page.textBefore()));
+        return "Warning: %s differs in every render%s. Pages like this one would not be cached. Run neuroctl status for advice."
+                .formatted(page.url(), UnfitPages.place(page.difference().first()));
     }
 
     private static AdminReply.AuditedLoad load(AuditLog.Load load) {

@@ -23,6 +23,7 @@ import io.neurocache.neurod.admin.Diagnosis.Verdict;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.monitoring.health.UnfitPages;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,6 +130,7 @@ final class NotStored {
                     FIRST_VISIT,
                     UNCONFIRMED,
                     TOKEN,
+                    QUERY,
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, ON_PEER, NOT_ADMITTED ->
@@ -144,7 +146,6 @@ final class NotStored {
                     UNLIKE_VISITORS,
                     RANDOM_VALUE,
                     FORM,
-                    CSRF_TOKEN,
                     REDIRECT_LOOP ->
                     Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
@@ -226,20 +227,22 @@ final class NotStored {
                     "The node's own request got a page without the application's marks, which"
                             + " probably comes from a firewall.";
             case UNCONFIRMED ->
-                    "The node stores only what it has seen a visitor get. The last request did not"
-                            + " show that, because it came from a bot or another site, or asked for"
-                            + " only a part of the page.";
+                    "The response has no lifetime, so the node stores it only after a browser has"
+                        + " got the same bytes. The last request came from a program such as curl,"
+                        + " or asked for only a part of the response.";
             case UNLIKE_VISITORS ->
-                    "The node's own request keeps getting something other than what visitors get,"
-                            + " such as a firewall's challenge or a placeholder.";
+                    "The node's own request keeps getting something other than what visitors get"
+                            + UnfitPages.place(difference(report).first())
+                            + ". That may be a firewall's challenge or a placeholder.";
             case INCOMPLETE ->
                     "The page is cut off before its </html>, or the node could not read all of it.";
-            case RANDOM_VALUE -> "The page has " + UnfitPages.randomValue(textBefore(report)) + ".";
+            case RANDOM_VALUE ->
+                    "The page differs in every render"
+                            + UnfitPages.place(difference(report).first())
+                            + ".";
             case FORM -> "The page has a form or a link that may need the visitor's session.";
-            case CSRF_TOKEN ->
-                    "The page has a CSRF token. Such pages pass through for an hour, because the"
-                            + " application has rejected the writes of guests who got them from the"
-                            + " cache.";
+            case QUERY ->
+                    "The URL has a query, and the generic preset gives such a page no lifetime.";
             case REDIRECT_LOOP -> "The response redirects to a URL that has the same cache key.";
             case DEGRADED -> "Ghost left out parts of the page, because its database was too slow.";
             case TOO_LARGE -> "The response exceeds the cache's maximum object size.";
@@ -307,22 +310,19 @@ final class NotStored {
                             .change();
             case FIRST_VISIT ->
                     Change.of("Request the page again, and the node will try to store it.");
-            case NODE_REFUSED, NO_STORE, PRIVATE, SET_COOKIE, FORM ->
+            case NODE_REFUSED, NO_STORE, PRIVATE, SET_COOKIE, FORM, QUERY ->
                     Diagnosis.remedy(reason, report, lastHeaders(report));
             case TOKEN ->
                     Diagnosis.lifetime(
                             report,
                             "This is correct for a personal or single-use link. Otherwise, have the"
                                     + " origin specify a lifetime:");
-            case UNCONFIRMED ->
-                    Change.of("Open the page, or a page that uses this file, in a browser.");
-            case UNMARKED, UNLIKE_VISITORS -> Change.of(UnfitPages.FOR_OTHER_RESPONSE);
+            case UNCONFIRMED -> Change.of(UnfitPages.FOR_UNCONFIRMED);
+            case UNMARKED, UNLIKE_VISITORS ->
+                    Advisor.toRun(UnfitPages.forOtherResponse(siteOf(report), difference(report)));
             case INCOMPLETE -> Change.of(UnfitPages.FOR_INCOMPLETE);
             case RANDOM_VALUE ->
-                    Advisor.forUrl(report)
-                            .advise(new Obstacle(Obstacle.Kind.RANDOM_VALUE, textBefore(report)))
-                            .change();
-            case CSRF_TOKEN -> Change.of(UnfitPages.FOR_CSRF_TOKEN);
+                    Advisor.toRun(UnfitPages.forRandomValues(siteOf(report), difference(report)));
             case REDIRECT_LOOP -> Change.of(UnfitPages.FOR_REDIRECT_LOOP);
             case DEGRADED -> Change.of("Check Ghost's log for slow queries.");
             case NOT_REUSABLE -> withLifetime(report, status);
@@ -371,8 +371,12 @@ final class NotStored {
         return response == null ? Fields.EMPTY : response.fields();
     }
 
-    private static String textBefore(UrlReport report) {
-        return Label.in(lastHeaders(report)).textBefore();
+    private static Label.Difference difference(UrlReport report) {
+        return Label.in(lastHeaders(report)).difference();
+    }
+
+    private static String siteOf(UrlReport report) {
+        return Objects.requireNonNull(report.route()).site();
     }
 
     private static Change enableCache(UrlReport report) {
@@ -475,7 +479,8 @@ final class NotStored {
         return Code.NEVER_REQUESTED.of(
                 "This URL has not been requested through this node. " + plan(report.route()),
                 new Change(
-                        "Open the page in a browser or run this command, then check again:",
+                        "Open the page in a browser, and then check again. For a file, or a page"
+                                + " with a lifetime, this command works too:",
                         "curl -so /dev/null " + quoted(report.key()),
                         Target.SHELL));
     }

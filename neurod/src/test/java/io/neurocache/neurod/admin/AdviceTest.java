@@ -56,7 +56,7 @@ class AdviceTest {
     @BeforeEach
     void startEdge() throws IOException {
         var observers = new EdgeObservers(Unobserved.CACHE, Unobserved.EVICTIONS, _ -> {}, sampler);
-        rig = VirtualEdge.startObserved(folder, Routes.NONE, observers);
+        rig = VirtualEdge.startObserved(folder, Routes.NONE, observers).inBrowser();
     }
 
     @AfterEach
@@ -134,7 +134,11 @@ class AdviceTest {
         application =
                 request ->
                         request.field("Cookie") == null
-                                ? ok(markup, PAGE, NO_STORE, "Set-Cookie: OCSESSID=1")
+                                ? ok(
+                                        markup,
+                                        PAGE,
+                                        NO_STORE,
+                                        "Set-Cookie: OCSESSID=" + origin.requests().size())
                                 : ok(markup, PAGE, NO_STORE);
         start("preset: generic");
         for (int page = 0; page < pages; page++) {
@@ -172,9 +176,8 @@ class AdviceTest {
             delimiter = '|',
             textBlock =
                     """
-                    <form method=post action=/member.php><input type=password></form> | login form
+                    <form method=post action=/member.php><input type=password></form> | a login
                     <form method=post action=/cart/add><button></form> | a cart
-                    <form method=post action=/vote><input type=hidden name=csrf_token value=k3J9x0Qm7Zr2Lp5Vt8Yw1Bn4></form> | CSRF token
                     """)
     void formsThatNeedTheirSessionGetNoCommand(String form, String reason) throws Exception {
         browseShop(CURRENCY + form, 5);

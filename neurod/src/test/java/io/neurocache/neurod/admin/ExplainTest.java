@@ -66,7 +66,7 @@ class ExplainTest {
                     "unlike-visitors",
                     "random-value",
                     "form",
-                    "csrf-token",
+                    "query",
                     "redirect-loop",
                     "node-refused",
                     "no-room",

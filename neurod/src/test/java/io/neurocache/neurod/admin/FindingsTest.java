@@ -90,7 +90,7 @@ class FindingsTest {
     @BeforeEach
     void startEdge() throws IOException {
         var observers = new EdgeObservers(Unobserved.CACHE, Unobserved.EVICTIONS, _ -> {}, sampler);
-        rig = VirtualEdge.startObserved(folder, routes, observers);
+        rig = VirtualEdge.startObserved(folder, routes, observers).inBrowser();
     }
 
     private void start(String... keys) throws Exception {
@@ -588,7 +588,7 @@ class FindingsTest {
                 SETS_COOKIE
             })
     void everyReportGivesTheSameAdviceUntilItIsFollowed(String headers) throws Exception {
-        fields = _ -> headers;
+        fields = _ -> headers.replace("_fbp=1", "_fbp=" + origin.requests().size());
         start();
         rig.edge().prefetch(List.of("https://shop.example/"));
         rig.pass(Duration.ofSeconds(1));

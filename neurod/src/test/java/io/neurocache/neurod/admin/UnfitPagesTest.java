@@ -52,7 +52,6 @@ class UnfitPagesTest {
     private static final String CHALLENGE =
             "<html><title>One moment</title>We are checking that you are human, which takes a"
                     + " second.</html>";
-    private static final String WITH_TOKEN = "<meta name=csrf-token content=@>" + PAGE;
 
     @TempDir Path folder;
 
@@ -63,9 +62,7 @@ class UnfitPagesTest {
     private final FakeOrigin origin =
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
-                        if (request.method().equals("POST")) {
-                            with.send(response(419, HTML, ""));
-                        } else if (request.target().startsWith("/p")) {
+                        if (request.target().startsWith("/p")) {
                             senders.add(isNode(request) ? "node" : "visitor");
                             with.send(answer.apply(request));
                         } else {
@@ -84,7 +81,7 @@ class UnfitPagesTest {
     }
 
     private void start(String settings) throws Exception {
-        rig = VirtualEdge.start(folder, routes(settings));
+        rig = VirtualEdge.start(folder, routes(settings)).inBrowser();
     }
 
     private Routes routes(String settings) throws Exception {
@@ -138,8 +135,12 @@ class UnfitPagesTest {
     }
 
     private Diagnosis explain() {
+        return explain(url());
+    }
+
+    private Diagnosis explain(String url) {
         var question = new RequestHead("GET", "http", "127.0.0.1:" + rig.port(), "/", Fields.EMPTY);
-        return Diagnosis.of(rig.edge().explain(url(), question), rig.now().toEpochMilli());
+        return Diagnosis.of(rig.edge().explain(url, question), rig.now().toEpochMilli());
     }
 
     private List<Reason> reported() {
@@ -232,7 +233,7 @@ class UnfitPagesTest {
 
     @Test
     void aPageWithAStableValueIsComparedWithItsCopyAfterARestart() throws Exception {
-        answer = _ -> ok(HTML, "<script src=/app-9f8a7b6c5d4e3f2a1b0c.js></script>" + WITH_TOKEN);
+        answer = _ -> ok(HTML, "<script src=/app-9f8a7b6c5d4e3f2a1b0c.js></script>" + PAGE);
         start(GENERIC);
         visit(2);
         rig.close();
@@ -249,6 +250,7 @@ class UnfitPagesTest {
         answer = _ -> ok(HTML, "<body data-request-id=\"@\">" + PAGE);
         visit(3);
         assertThat(explain().code()).isEqualTo("random-value");
+        assertThat(explain().text()).contains("first after \"body data-request-id\"");
         assertThat(explain().change().text()).contains("may be a session");
         assertThat(explain().change().line()).endsWith("'ignore-random+=body data-request-id'");
         var obstacle = new Obstacle(Obstacle.Kind.RANDOM_VALUE, "data-request-id");
@@ -267,7 +269,8 @@ class UnfitPagesTest {
         visit(3);
         assertThat(Audits.report("127.0.0.1", List.of(Audits.of(rig.edge()))).summary())
                 .contains("So far, caching would not have saved any requests.")
-                .anyMatch(line -> line.contains("/p has a random value after \"script token\""));
+                .anyMatch(line ->
+                        line.contains("/p differs in every render, first after \"script token\""));
     }
 
     @ParameterizedTest
@@ -328,114 +331,14 @@ class UnfitPagesTest {
         assertThat(visit(1)).containsOnly("photo");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "User-Agent, Mozilla/5.0 Firefox, Mozilla/5.0 ExampleBot",
-        "User-Agent, Mozilla/5.0 Firefox, curl/8",
-        "Referer, http://127.0.0.1/gallery, https://other.example.com/"
-    })
-    void aClientThatIsTreatedLikeTheNodeDoesNotOverruleAReader(
-            String header, String reader, String other) throws Exception {
-        start("");
-        String headers = header.equals("Referer") ? IMAGE : FakeOrigin.lines(HTML, OLD);
-        answer = request -> ok(headers, reader.equals(request.field(header)) ? PAGE : CHALLENGE);
-        for (int i = 0; i < 4; i++) {
-            assertThat(visit(2, header, reader)).containsOnly(PAGE);
-            rig.pass(Duration.ofSeconds(10));
-            visit(3, header, other);
-        }
-        assertThat(explain().code()).isEqualTo("unconfirmed");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCrawlerThatComesFirstDoesNotConfirmTheChallenge(boolean isImage) throws Exception {
-        start("");
-        String headers = isImage ? IMAGE : FakeOrigin.lines(HTML, OLD);
-        answer =
-                request ->
-                        ok(
-                                headers,
-                                "Firefox".equals(request.field("User-Agent")) ? PAGE : CHALLENGE);
-        visit(3, "User-Agent", "ExampleBot");
-        assertThat(senders).containsOnly("visitor");
-        assertThat(visit(4, "User-Agent", "Firefox")).containsOnly(PAGE);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "warm, true, false, true",
-        "warm, true, true, false",
-        "warm, false, false, false",
-        "on, true, false, false"
-    })
-    void onAWarmSiteACrawlerConfirmsAPageWithTheLayoutThatReadersGet(
-            String prefetch, boolean hadReader, boolean isChallenged, boolean isStored)
-            throws Exception {
-        start(GENERIC + ", prefetch: " + prefetch);
-        String menu = "<nav>Home Archive About Contact Weather Tides Ferries Imprint</nav>";
-        answer = _ -> ok(HTML, menu + PAGE);
-        for (int i = 0; hadReader && i < 2; i++) {
-            rig.get("/popular", "User-Agent", "Mozilla/5.0");
-        }
-        answer =
-                _ ->
-                        ok(
-                                HTML,
-                                isChallenged
-                                        ? CHALLENGE
-                                        : menu
-                                                + "<html><title>Boats</title>The harbor has"
-                                                + " boats.</html>");
-
-        visit(2, "User-Agent", "ExampleBot");
-
-        assertThat(status("User-Agent", "Mozilla/5.0").contains("; hit")).isEqualTo(isStored);
-    }
-
-    @Test
-    void aCrawlerConfirmsNothingOnceTheNodeHasBeenChallenged() throws Exception {
-        start(GENERIC + ", prefetch: warm");
-        rig.get("/popular", "User-Agent", "Mozilla/5.0");
-        rig.get("/popular", "User-Agent", "Mozilla/5.0");
-        String inLayout = PAGE.replace("News", "Are you human?");
-        answer =
-                request ->
-                        ok(
-                                HTML,
-                                "Mozilla/5.0".equals(request.field("User-Agent"))
-                                        ? PAGE
-                                        : inLayout);
-        rig.pass(Duration.ofHours(2));
-        rig.get("/popular", "User-Agent", "Mozilla/5.0");
-        // This scanner passes for a reader, and gets the same page as the node.
-        rig.get("/probed", "User-Agent", "Mozilla/5.0 scan");
-        rig.get("/probed", "User-Agent", "Mozilla/5.0 scan");
-
-        visit(3, "User-Agent", "ExampleBot");
-
-        assertThat(visit(1, "User-Agent", "Mozilla/5.0")).containsOnly(PAGE);
-    }
-
-    @Test
-    void aCrawlerConfirmsThatAPageWithMarksHasShrunk() throws Exception {
-        start("preset: wordpress");
-        answer = _ -> ok(MARKED, PAGE + " ".repeat(1_000));
-        visit(2, "User-Agent", "Mozilla/5.0");
-        rig.pass(Duration.ofHours(11));
-        answer = _ -> ok(MARKED, PAGE);
-        visit(2, "User-Agent", "ExampleBot");
-        assertThat(status()).contains("; hit");
-    }
-
     @Test
     void aUrlThatTurnsFromAPageIntoAFileIsStoredAgain() throws Exception {
         start("");
         answer = _ -> ok(FakeOrigin.lines(HTML, OLD), PAGE);
-        visit(2, "User-Agent", "Mozilla/5.0");
+        visit(2);
         rig.pass(Duration.ofHours(1));
         answer = _ -> ok(FakeOrigin.lines("Content-Type: text/css", OLD), "a{}");
-        assertThat(visit(3, "User-Agent", "Mozilla/5.0")).endsWith("a{}");
+        assertThat(visit(3)).endsWith("a{}");
         assertThat(status()).contains("; hit");
     }
 
@@ -583,51 +486,6 @@ class UnfitPagesTest {
         assertThat(status()).contains("; hit");
     }
 
-    private void failWrite(String address, String page) throws IOException {
-        rig.send(
-                "POST",
-                "/like",
-                "",
-                "X-Forwarded-For",
-                address,
-                "Referer",
-                "http://127.0.0.1" + page);
-    }
-
-    @Test
-    void pagesWithATokenPassThroughForAnHourAfterTwoGuestsHaveFailed() throws Exception {
-        start(GENERIC + ", default-ttl: 3h");
-        answer =
-                request ->
-                        ok(
-                                HTML + "\r\nSet-Cookie: app=1",
-                                request.target().equals("/plain") ? PAGE : WITH_TOKEN);
-        visit(2);
-        rig.visitTwice("/p2");
-        rig.visitTwice("/plain");
-        failWrite("192.0.2.1", "/p2");
-        failWrite("192.0.2.1", "/p2");
-        failWrite("192.0.2.2", "/plain");
-        assertThat(status()).contains("; hit");
-
-        rig.pass(Duration.ofMinutes(90));
-        failWrite("192.0.2.2", "/p2");
-        for (String path : List.of("/p", "/p", "/p2", "/p3", "/p3", "/p3")) {
-            assertThat(rig.get(path).headers().allValues("Set-Cookie")).as(path).hasSize(1);
-        }
-        assertThat(status()).endsWith("detail=csrf-token");
-        assertThat(explain().text()).contains("CSRF token");
-        assertThat(EdgeRig.status(rig.get("/plain"))).contains("; hit");
-        assertThat(rig.edge().pageProblems())
-                .containsExactly(new PageProblems.TokenPagesPass("127.0.0.1", 419));
-
-        rig.pass(Duration.ofMinutes(59));
-        failWrite("192.0.2.3", "/p2");
-        rig.pass(Duration.ofMinutes(2));
-        assertThat(status()).contains("; hit");
-        assertThat(rig.edge().pageProblems()).isEmpty();
-    }
-
     @Test
     void signedInVisitorsShareAnImageUnderAPreset() throws Exception {
         start("preset: wordpress");
@@ -639,10 +497,11 @@ class UnfitPagesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'" + OLD + "', preset: none, true",
+        "'Cache-Control: max-age=60', preset: none, true",
+        "'" + OLD + "', preset: none, false",
         "Server: a, 'preset: generic, prefetch: on', false"
     })
-    void anOperatorCanPrefetchAnUnvisitedPageUnlessItIsAGuestPage(
+    void anOperatorCanPrefetchAnUnvisitedPageUnlessItNeedsProof(
             String header, String settings, boolean isStored) throws Exception {
         start(settings);
         answer = _ -> ok(FakeOrigin.lines(HTML, header), PAGE);
@@ -675,15 +534,45 @@ class UnfitPagesTest {
         assertThat(explain().code()).isEqualTo("unmarked");
 
         rig.edge().activate(routes(GENERIC));
-        answer = _ -> ok(HTML, "<form method=post><input type=hidden value=1>" + PAGE);
+        answer = _ -> ok(HTML + "\r\nSet-Cookie: a=b", "<form method=post>" + PAGE);
         visit(1);
         assertThat(explain().code()).isEqualTo("form");
     }
 
     @Test
+    void aTestWithCurlIsToldToUseABrowser() throws Exception {
+        start(GENERIC);
+        visit(3, "User-Agent", "curl/8");
+        assertThat(explain().code()).isEqualTo("unconfirmed");
+        assertThat(explain().change().text()).contains("in a browser", "curl");
+    }
+
+    @Test
+    void aQueryIsNamedWithTheSettingThatAllowsIt() throws Exception {
+        start(GENERIC);
+        rig.get("/p?id=1");
+        Diagnosis found = explain(url() + "?id=1");
+        assertThat(found.code()).isEqualTo("query");
+        assertThat(found.change().text()).contains("prefetch-query");
+    }
+
+    @Test
+    void aValueThatOnlyTheNodeGetsIsNamedWithItsRisk() throws Exception {
+        start(GENERIC);
+        answer = request -> ok(HTML, "<p data-country=" + (isNode(request) ? "XX>" : "DE>") + PAGE);
+        visit(4);
+        assertThat(explain().code()).isEqualTo("unlike-visitors");
+        assertThat(explain().text())
+                .contains("first after \"p data-country\"")
+                .doesNotContain("DE", "XX");
+        assertThat(explain().change().text()).contains("instead of their own");
+        assertThat(explain().change().line()).endsWith("'ignore-random+=p data-country'");
+    }
+
+    @Test
     void anOriginCannotLabelItsOwnResponse() throws Exception {
         start(GENERIC);
-        answer = _ -> ok(HTML + "\r\nNeuroCache-Inspection: guest-page", "<a id=@>" + PAGE);
+        answer = _ -> ok(HTML + "\r\nNeuroCache-Inspection: guest", "<a id=@>" + PAGE);
         assertThat(visit(4)).doesNotHaveDuplicates();
     }
 }

@@ -93,7 +93,7 @@ class RefreshTest implements PredictionListener {
                         Unobserved.EVICTIONS,
                         requests::responseStarted,
                         Unobserved.RESPONSES);
-        rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
+        rig = VirtualEdge.startObserved(folder, routes(rule()), observers).inBrowser();
         file = new WarmerFile(folder.resolve("warm-pages"), rig::now);
         warmer =
                 new WarmerAdapter(

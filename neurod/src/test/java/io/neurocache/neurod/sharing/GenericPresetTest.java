@@ -3,6 +3,7 @@ package io.neurocache.neurod.sharing;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -28,12 +29,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the generic preset in front of an application that gives every visitor a session. */
 class GenericPresetTest {
     private static final String HTML = "Content-Type: text/html";
-    private static final String COOKIE = "Set-Cookie: app=0123456789abcdef01";
+
+    /** The origin replaces the number signs by a new session in every response. */
+    private static final String COOKIE = "Set-Cookie: app=##################";
+
     private static final String PRIVATE = "Cache-Control: max-age=0, private, must-revalidate";
     private static final String PAGE = FakeOrigin.lines(HTML, PRIVATE, COOKIE);
     private static final String FORM = "<form method=post action=/subscribe><input name=a></form>";
-    private static final String FOR_NODE = "Everyone gets this article, and so does the node";
-    private static final String FOR_VISITOR = "Everyone gets this article, and so does the visitor";
+    private static final String FOR_NODE = "This article was rendered in 1 ms";
+    private static final String FOR_VISITOR = "This article was rendered in 2 ms";
     private static final String[] MEMBER = {"Cookie", "app=member"};
 
     @TempDir Path folder;
@@ -55,7 +59,9 @@ class GenericPresetTest {
                         }
                         boolean isNode = "192.88.99.1".equals(request.field("X-Forwarded-For"));
                         senders.add(isNode ? "node" : "visitor");
-                        String answer = isNode ? toNode : toVisitor;
+                        String answer =
+                                (isNode ? toNode : toVisitor)
+                                        .replace("#".repeat(18), "%018d".formatted(senders.size()));
                         int tilde = Math.max(1, answer.indexOf('~'));
                         with.send(answer.substring(0, tilde));
                         with.pause(pause);
@@ -65,7 +71,7 @@ class GenericPresetTest {
 
     @BeforeEach
     void start() throws Exception {
-        rig = VirtualEdge.start(folder, site(""));
+        rig = VirtualEdge.start(folder, site("")).inBrowser();
     }
 
     @AfterEach
@@ -138,7 +144,7 @@ class GenericPresetTest {
     @ParameterizedTest
     @CsvSource({
         "/p, 200, Content-Type: application/json",
-        "/p, 200, 'Content-Type: text/csv\r\nNeuroCache-Inspection: guest-page'",
+        "/p, 200, 'Content-Type: text/csv\r\nNeuroCache-Inspection: guest'",
         "/p, 200, 'Content-Type: text/html\r\nCDN-Cache-Control: no-store'",
         "/p, 200, 'Content-Type: text/html\r\nContent-Encoding: br'",
         "/p, 301, Content-Type: text/html",
@@ -180,10 +186,9 @@ class GenericPresetTest {
         assertThat(rig.get("/p", MEMBER).body()).isEqualTo("error");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {FORM, "<a href='/next;jsessionid=0123456789abcdef01'>"})
-    void aPageThatNeedsItsSessionPassesThroughUntilItChanges(String body) throws IOException {
-        answer(200, PAGE, body);
+    @Test
+    void aPageWithAFormPassesThroughUntilItChanges() throws IOException {
+        answer(200, PAGE, FORM);
         assertVisitorsGetTheirCookie("/p");
         assertThat(status("/p", "Accept-Encoding", "br, gzip")).endsWith("detail=form");
         assertThat(origin.requests().getLast().field("Accept-Encoding")).isEqualTo("gzip");
@@ -240,15 +245,6 @@ class GenericPresetTest {
         assertVisitorsGetTheirCookie("/p");
         assertThat(senders).containsOnlyOnce("node");
         assertThat(rig.edge().originRefusals()).isEmpty();
-    }
-
-    @Test
-    void aLanguageCookieIsStoredWithThePage() throws IOException {
-        answer(200, PAGE + "\r\nSet-Cookie: lang=en; Path=/", "page");
-        rig.visitTwice("/p");
-        assertThat(rig.get("/p").headers().allValues("Set-Cookie"))
-                .containsExactly("lang=en; Path=/");
-        assertThat(senders).containsExactly("visitor", "node");
     }
 
     @Test
@@ -410,7 +406,7 @@ class GenericPresetTest {
         }
         assertThat(rig.edge().pageProblems())
                 .containsExactly(
-                        new PageProblems.FormsEverywhere("*", List.of("/subscribe"), false));
+                        new PageProblems.Everywhere("*", Reason.FORM, List.of("/subscribe")));
 
         rig.edge().activate(site("ignore-forms: /subscribe"));
         rig.pass(Duration.ofSeconds(1));
@@ -419,24 +415,6 @@ class GenericPresetTest {
         assertThat(rig.edge().pageProblems()).isEmpty();
         answer(200, PAGE, FORM + "<form method=post>");
         assertVisitorsGetTheirCookie("/contact");
-    }
-
-    @Test
-    void aRejectedWriteIsReportedOnlyIfItsPageLostACookie() throws IOException {
-        rig.visitTwice("/poll");
-        answer(200, PAGE, FORM);
-        rig.get("/contact");
-        writeStatus = 419;
-        rig.send("POST", "/vote", "");
-        rig.send("POST", "/vote", "", "Referer", "http://localhost/contact");
-        rig.send("POST", "/vote", "", "Referer", "http://localhost/poll", "Cookie", "app=1");
-        assertThat(rig.edge().pageProblems()).isEmpty();
-
-        rig.send("POST", "/vote", "", "Referer", "http://localhost/poll?utm_source=a");
-        assertThat(rig.edge().pageProblems())
-                .containsExactly(new PageProblems.WriteRejected("*", "/poll", 419));
-        rig.pass(Duration.ofMinutes(61));
-        assertThat(rig.edge().pageProblems()).isEmpty();
     }
 
     @Test

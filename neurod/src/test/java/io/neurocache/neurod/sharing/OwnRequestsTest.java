@@ -17,6 +17,7 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OwnRequestsTest {
     private static final String OLD = "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT";
     private static final String PAGE = "Content-Type: text/html\r\n" + OLD;
-    private static final String ARTICLE = "Everyone gets this article, followed by: ";
     private static final String STYLE = "Content-Type: text/css\r\n" + OLD;
     private static final String STATED = "Cache-Control: max-age=60";
     private static final String[] SIGNED_IN = {"Cookie", "session=1"};
@@ -70,7 +70,7 @@ class OwnRequestsTest {
 
     @BeforeEach
     void start() throws Exception {
-        rig = VirtualEdge.start(folder, site(""));
+        rig = VirtualEdge.start(folder, site("")).inBrowser();
     }
 
     @AfterEach
@@ -89,9 +89,12 @@ class OwnRequestsTest {
         return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
-    /** Puts the same text into every page, because the node stores no page unlike its visitors'. */
+    /** Names a page's requester by a render time, the only way in which shared pages may differ. */
     private static String response(int status, String headers, String text) {
-        String body = headers.contains("html") && !text.isEmpty() ? ARTICLE + text : text;
+        String body =
+                headers.contains("html")
+                        ? text.replace("node", "1 ms").replace("visitor", "2 ms")
+                        : text;
         return FakeOrigin.lines(
                 "HTTP/1.1 " + status + " X", headers, "Content-Length: " + body.length(), "", body);
     }
@@ -105,9 +108,13 @@ class OwnRequestsTest {
     private String visit(int times, String path, String... headers) throws IOException {
         StringJoiner bodies = new StringJoiner(" ");
         for (int i = 0; i < times; i++) {
-            bodies.add(rig.get(path, headers).body().replace(ARTICLE, ""));
+            bodies.add(textOf(rig.get(path, headers)));
         }
         return bodies.toString();
+    }
+
+    private static String textOf(HttpResponse<String> response) {
+        return response.body().replace("1 ms", "node").replace("2 ms", "visitor");
     }
 
     private @Nullable String lastSent(String header) {
@@ -125,7 +132,7 @@ class OwnRequestsTest {
         delay = Duration.ZERO;
         rig.send("POST", "/p", "");
         toVisitor = toNode;
-        assertThat(waiting.get().body()).endsWith("node");
+        assertThat(textOf(waiting.get())).isEqualTo("node");
     }
 
     @Test
@@ -472,7 +479,7 @@ class OwnRequestsTest {
         answer(403, PAGE);
         visit(1, "/p", "User-Agent", "scanner");
         answer(200, PAGE + "\r\nVary: User-Agent");
-        assertThat(visit(1, "/p", "User-Agent", "browser")).isEqualTo("node");
+        assertThat(visit(1, "/p")).isEqualTo("node");
     }
 
     @Test
@@ -549,7 +556,7 @@ class OwnRequestsTest {
         answer(200, "Cache-Control: no-store\r\nETag: \"1\"");
         var response = rig.get("/a.zip?token=1", name, value);
         assertThat(response.statusCode()).isEqualTo(status);
-        assertThat(response.body()).isEqualTo(body);
+        assertThat(textOf(response)).isEqualTo(body);
         assertThat(senders).containsExactly("visitor");
     }
 

@@ -83,7 +83,7 @@ class PresetPoisoningTest {
         for (var site : origins.recognizableSites()) {
             known = known.with(site, Optional.of(Preset.DJANGO));
         }
-        return VirtualEdge.start(folder, origins.with(known).routes());
+        return VirtualEdge.start(folder, origins.with(known).routes()).inBrowser();
     }
 
     @ParameterizedTest
@@ -137,11 +137,15 @@ class PresetPoisoningTest {
             for (int round = 0; round < 2; round++) {
                 edge.ask("GET", HOST, "/a", BROWSER, name + ": <script>");
                 edge.ask("GET", HOST, "/a", BROWSER, name + ": <script>");
-                assertThat(edge.ask("GET", HOST, "/a", BROWSER))
-                        .contains("; hit")
-                        .doesNotContain("<script>");
-                edge.pass(Duration.ofMinutes(11));
+                assertThat(edge.ask("GET", HOST, "/a", BROWSER)).doesNotContain("<script>");
+                edge.pass(Duration.ofMinutes(61));
             }
+            edge.ask("GET", HOST, "/a", BROWSER);
+            edge.ask("GET", HOST, "/a", BROWSER);
+            // No browser gets the same bytes as the node if the page repeats the User-Agent.
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER))
+                    .contains(name.equals("User-Agent") ? "detail=unlike-visitors" : "; hit")
+                    .doesNotContain("<script>");
         }
     }
 
@@ -269,7 +273,8 @@ class PresetPoisoningTest {
             String response =
                     edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
 
-            assertThat(origin.requests().size()).isEqualTo(1 + 2);
+            // The node asks twice, and the visitor's request then confirms the new variant.
+            assertThat(origin.requests().size()).isEqualTo(1 + 3);
             assertThat(response).endsWith("back=https://other.example.com/");
         }
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * header is usually missing or wrong.
  *
  * <p>Every head and every word of a body carries a <i>mark</i>, which identifies the {@link Source}
- * of those bytes. Single-threaded.
+ * of those bytes. In a body, it looks like the duration of the render, so that it does not keep a
+ * page from being shared. Single-threaded.
  */
 final class Application {
     static final String HOST = "app.example.com";
@@ -52,10 +53,11 @@ final class Application {
     static final int WORD_BYTES = 8;
 
     /** A form that needs its session. It follows the marks in a body. */
-    static final String FORM = "<form method=post><input type=hidden value=1>";
+    static final String FORM = "<form method=post></form></html>";
 
     /** The start of a page that has been cut off. It follows the marks, as do the next two. */
-    static final String CUT_OFF = "<html><title>Article</title><p>Text of the article";
+    static final String CUT_OFF =
+            "<html><title>Article</title><p>Text of <html>a pasted page</html>";
 
     /** A page that only the nodes get, with the same headers as the real one. */
     static final String CHALLENGE = "<html><title>One moment</title>Are you a robot?</html>";
@@ -195,6 +197,9 @@ final class Application {
                         .add("Cache-Control", "no-store")
                         .add(MARK, mark)
                         .add(SERIAL, String.valueOf(++serial));
+        if (hasSessions) {
+            fields.add("Set-Cookie", "captcha=" + serial);
+        }
         return response(
                 status, wordOf(mark) + (hasSessions ? FORM : ""), /* isChunked= */ false, fields);
     }
@@ -226,7 +231,7 @@ final class Application {
         Fields.Builder fields =
                 headersOf(page).add(MARK, mark).add(SERIAL, String.valueOf(++serial));
         if (startsSession(page)) {
-            fields.set("Set-Cookie", "sid=new");
+            fields.set("Set-Cookie", "sid=" + serial);
         }
         if (provoked != null) {
             status = Integer.parseInt(provoked);
@@ -262,8 +267,7 @@ final class Application {
                         && (page.number() + page.version()) % 3 == 1;
         return (namesSession ? SESSION + session(serial) + ">" : "")
                 + CUT_OFF
-                + "</html>"
-                + (hasForm(page) ? FORM : "");
+                + (hasForm(page) ? FORM : "</html>");
     }
 
     /** Returns a session ID of 16 characters that is different for each number. */
@@ -297,7 +301,12 @@ final class Application {
     }
 
     private static String wordOf(String mark) {
-        return mark + " ".repeat(WORD_BYTES - mark.length());
+        return "%5sms ".formatted(mark);
+    }
+
+    /** Returns the mark in the word of a body that starts at the given index. */
+    static String markAt(String body, int index) {
+        return body.substring(index, index + WORD_BYTES).replace("ms", "").strip();
     }
 
     private String markOf(Page page, RequestHead request, boolean isPrivate) {

@@ -95,30 +95,6 @@ class InspectionSimulationTest {
                 });
     }
 
-    @SeededTest
-    void rejectedWritesStopTheHitsOfPagesThatPeersHaveRead(Seeds seeds) {
-        simulate(
-                seeds,
-                node -> {
-                    page = "<meta name=csrf-token content=@>Text";
-                    getAll(2, "/%d", Fields.EMPTY);
-                    getAll(2, "/%d", Fields.EMPTY);
-                    getAll(node, "/%d", Fields.EMPTY);
-                    // A peer owns most of the pages, and each guest writes from another one.
-                    for (int guest = 0; guest < URLS; guest++) {
-                        Fields write =
-                                Fields.of(
-                                        "X-Forwarded-For", "198.51.100." + guest,
-                                        "Referer", "https://" + Application.HOST + "/" + guest);
-                        send(node, "POST", "/like", write);
-                    }
-                    List<String> seen = new ArrayList<>(getAll(node, "/%d", Fields.EMPTY));
-                    seen.addAll(getAll(node, "/%d", Fields.EMPTY));
-                    seen.addAll(getAll(2, "/%d", Fields.EMPTY));
-                    assertThat(seen).doesNotHaveDuplicates();
-                });
-    }
-
     /** Starts three nodes, and runs a script with the ID of the first. */
     private void simulate(Seeds seeds, Consumer<Integer> script) {
         seeds.forEach(
@@ -147,28 +123,30 @@ class InspectionSimulationTest {
     }
 
     private Origin.Response respond(RequestHead request) {
-        if (!request.isRead()) {
-            return new Origin.Response(new ResponseHead(419, Fields.EMPTY), "");
-        }
         renders++;
         if (request.target().endsWith(".png")) {
             Fields image = Fields.of("Content-Type", "image/png", "Cache-Control", "max-age=600");
             return new Origin.Response(new ResponseHead(200, image), "pixels");
         }
-        Fields html = Fields.of("Content-Type", "text/html", "Set-Cookie", "app=1");
+        Fields html = Fields.of("Content-Type", "text/html", "Set-Cookie", "app=" + renders);
         return new Origin.Response(
                 new ResponseHead(200, html), page.replace("@", Application.session(renders)));
     }
 
     private List<String> getAll(int node, String pattern, Fields fields) {
         return IntStream.range(0, URLS)
-                .mapToObj(number -> send(node, "GET", pattern.formatted(number), fields))
+                .mapToObj(number -> get(node, pattern.formatted(number), fields))
                 .toList();
     }
 
-    private String send(int node, String method, String target, Fields fields) {
+    private String get(int node, String target, Fields fields) {
         List<String> bodies = new ArrayList<>();
-        var request = new RequestHead(method, "https", Application.HOST, target, fields);
+        Fields ofBrowser =
+                fields.toBuilder()
+                        .add("User-Agent", "Mozilla/5.0")
+                        .add("Accept-Language", "en")
+                        .build();
+        var request = new RequestHead("GET", "https", Application.HOST, target, ofBrowser);
         nodes.traffic().send(node, request, "", (_, body, _) -> bodies.add(body));
         nodes.awaitResponse(node, target, () -> !bodies.isEmpty());
         return bodies.getFirst();

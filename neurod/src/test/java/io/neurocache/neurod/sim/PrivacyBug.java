@@ -3,6 +3,7 @@ package io.neurocache.neurod.sim;
 import io.neurocache.cluster.sim.ServerSimulation;
 import io.neurocache.cluster.sim.SimulatedBug;
 import java.util.List;
+import java.util.TreeMap;
 
 /** Bugs in the main code that the simulation with {@link SiteVisitors} must find. */
 @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list of records
@@ -114,19 +115,65 @@ enum PrivacyBug implements SimulatedBug {
 
     // The inspection of the answer to the node's own request
     PAGE_THAT_IS_CUT_OFF_IS_STORED(
-            52, "edge/cache/inspection/BodyReader.java", "[isCutOff(text)]", "false"),
-    CHALLENGE_IS_STORED(
-            38,
+            52, "edge/cache/inspection/Inspection.java", "[reader.isCutOff()]", "false"),
+    EARLIER_END_TAG_HIDES_THE_CUT(
+            52, "edge/cache/inspection/PageEnd.java", "[page.openRoots > 0]", "false"),
+    CHALLENGE_WITH_A_LIFETIME_IS_STORED(
+            38, "edge/cache/inspection/Proof.java", "if ([outline.matches(reference)] ||", "true"),
+
+    // The proof for a response without a lifetime.
+    PAGE_IS_STORED_WITHOUT_PROOF(
+            52, "edge/cache/inspection/Proof.java", "if ([!page.matches(reference)] &&", "false"),
+    NUMBERS_ARE_HARMLESS(
+            52,
+            "edge/cache/inspection/PageText.java",
+            "withoutDurations([withoutValues(page, nonces(html, response), accepted)])",
+            "page.replaceAll(\"\\\\d+\", \"0\")"),
+    SCRIPT_CONFIRMS_A_PAGE(
+            52,
             "edge/cache/inspection/Inspection.java",
-            "[!isConfirmed(sample.render())]",
+            "isWhole && [Browsers.haveSent(sent)]",
+            "true"),
+    FORM_LOSES_ITS_COOKIE(
+            52,
+            "edge/cache/inspection/BodyReader.java",
+            "[!response.contains(\"Set-Cookie\")]",
+            "true"),
+    REFERRAL_LOSES_ITS_COOKIE(
+            52, "edge/cache/inspection/Proof.java", "[page.sharesCookieWith(reference)]", "false"),
+    COPY_KEEPS_ITS_COOKIE(
+            52,
+            new Place(
+                    "edge/http/rules/GuestPages.java",
+                    "if ([!isGuestPage(response, policy)])",
+                    "true"),
+            new Place(
+                    "edge/http/rules/Storability.java",
+                    "case REFUSE -> [false];",
+                    "GuestPages.isGuestPage(response, policy)")),
+    CHANGED_PAGE_COVERS_AN_OUTAGE(
+            52,
+            "edge/cache/fill/Validation.java",
+            "[label.retires(stale.head().fields())]",
             "false"),
-    SESSION_IN_THE_PAGE_IS_STORED(
-            52, "edge/cache/inspection/Render.java", "&& [values == other.values]", "true") {
-        @Override
-        public void run(long candidate) {
-            NodeSimulation.liveWithGenericPreset(candidate, null);
-        }
-    };
+    IMAGE_IS_KNOWN_BY_ITS_TYPE(
+            52, "edge/cache/inspection/BodyReader.java", "long whole = [hash] +", "0"),
+    HOTLINK_CONFIRMS_FOR_OWN_PAGES(
+            52, "edge/cache/request/CacheRequest.java", "[terms.isForeign()]", "false"),
+    QUERY_GETS_A_LIFETIME(
+            52,
+            "edge/cache/inspection/Inspection.java",
+            "&& [!route.mayRefreshQueryOf(request.key())]",
+            "false"),
+
+    // The second render on a site that is kept warm
+    WARM_PAGE_NEEDS_NO_TITLE(
+            52, "edge/cache/inspection/Proof.java", "[copy.title() == page.title()]", "true"),
+    WARM_PAGE_NEEDS_NO_SECOND_RENDER(
+            52,
+            "edge/cache/inspection/Proof.java",
+            "&& [!page.matches(firstRender)]",
+            "firstRender == null");
 
     private final long seed;
     private final List<Place> places;
@@ -156,8 +203,15 @@ enum PrivacyBug implements SimulatedBug {
                 && ServerSimulation.isPlain(candidate);
     }
 
+    /** The order of the constants decides which site a bug needs. */
     @Override
     public void run(long candidate) {
-        NodeSimulation.liveWithLogins(candidate, null);
+        if (compareTo(WARM_PAGE_NEEDS_NO_TITLE) >= 0) {
+            NodeSimulation.liveWithWarmLogins(candidate, new TreeMap<>(), null);
+        } else if (compareTo(PAGE_IS_STORED_WITHOUT_PROOF) >= 0) {
+            NodeSimulation.liveWithGenericPreset(candidate, null);
+        } else {
+            NodeSimulation.liveWithLogins(candidate, null);
+        }
     }
 }

@@ -205,7 +205,7 @@ final class PrivacyRules {
         Set<String> marks = new TreeSet<>(head.fields().all(Application.MARK));
         int marksEnd = Tokens.indexOf(body, '<', 0, body.length());
         for (int at = 0; at < marksEnd; at += Application.WORD_BYTES) {
-            marks.add(body.substring(at, at + Application.WORD_BYTES).strip());
+            marks.add(Application.markAt(body, at));
         }
         for (String mark : marks) {
             Source source = application.source(mark);
@@ -229,7 +229,7 @@ final class PrivacyRules {
         }
         // The headers may have come from a later 304, so only the body's mark counts here.
         if (body.endsWith(Application.CUT_OFF)
-                && application.source(body.substring(0, Application.WORD_BYTES).strip()).visit()
+                && application.source(Application.markAt(body, 0)).visit()
                         == Application.NO_VISIT) {
             world.violated("NoPageThatIsCutOff", visit + " gets " + head);
         }

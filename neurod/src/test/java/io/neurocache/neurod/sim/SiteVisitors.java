@@ -98,6 +98,7 @@ final class SiteVisitors {
     private final Application application;
     private final Firewall firewall;
     private final PrivacyRules rules;
+    private final Storefront storefront;
     private final List<Person> people;
     private final boolean hasOldPages;
     private int visits;
@@ -117,6 +118,7 @@ final class SiteVisitors {
         application = new Application(random, simulation.plan().hasFilms(), settings.isGeneric());
         firewall = new Firewall(simulation.plan().seed());
         rules = new PrivacyRules(world, application, settings == Settings.TTL);
+        storefront = new Storefront(simulation, settings == Settings.WARM);
         people =
                 List.of(
                         ANONYMOUS,
@@ -154,6 +156,9 @@ final class SiteVisitors {
 
     /** Checks a request of a node, and returns the application's response. */
     Origin.Response respond(RequestHead request) {
+        if (request.target().startsWith(Storefront.PATH)) {
+            return storefront.respond(request);
+        }
         if (!request.target().startsWith("/m/")) {
             // The presets poll the application for changes, and buyers place orders.
             return new Origin.Response(new ResponseHead(200, Fields.EMPTY), "home");
@@ -197,6 +202,9 @@ final class SiteVisitors {
         simulation
                 .traffic()
                 .every(500, () -> application.change(random.nextInt(Application.PAGES)));
+        if (settings.isGeneric()) {
+            storefront.start();
+        }
         if (hasOldPages) {
             simulation.traffic().every(1_000, this::order);
         }
@@ -303,6 +311,7 @@ final class SiteVisitors {
 
         if (settings.isGeneric()) {
             insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.PRIVATE, ANONYMOUS, 2));
+            insist("OldEditionStaysAway", () -> storefront.whyOldEditionReturns(node));
         }
         Form form = random.chance(700) ? Form.HTML : Form.STATIC_FILE;
         Caching caching = random.nextBoolean() ? Caching.LONG : Caching.MODIFIED_EARLIER;

@@ -103,7 +103,7 @@ class PresetPagesTest {
                         .formatted(origin.address(), settings);
         Routes routes =
                 OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
-        rig = VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply));
+        rig = VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply)).inBrowser();
     }
 
     /** Returns the page that a visitor gets, once any refresh has ended. */
@@ -547,7 +547,8 @@ class PresetPagesTest {
 
         rig.pass(Duration.ofSeconds(1));
         assertThat(hits).isGreaterThanOrEqualTo(visits / 2);
-        assertThat(renders() - before).isLessThanOrEqualTo(Math.min(visits, 66));
+        // The page has changed once, which takes a second render.
+        assertThat(renders() - before).isLessThanOrEqualTo(Math.min(visits, 66) + 1);
     }
 
     @Test

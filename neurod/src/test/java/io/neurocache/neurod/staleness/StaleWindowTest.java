@@ -73,7 +73,7 @@ class StaleWindowTest {
 
     @BeforeEach
     void startEdge() throws IOException {
-        rig = VirtualEdge.startObserved(folder, Routes.NONE, Unobserved.EDGE);
+        rig = VirtualEdge.startObserved(folder, Routes.NONE, Unobserved.EDGE).inBrowser();
     }
 
     @AfterEach
@@ -279,7 +279,9 @@ class StaleWindowTest {
         headers = "Cache-Control: max-age=10";
         String edits = "purge-after: [{ path: /edit, status: 200 }]";
         rig.close();
-        rig = VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply));
+        rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))
+                        .inBrowser();
         start("stale-while-revalidate: 1h, " + edits);
         assertThat(get()).contains("; hit").contains("old");
         rig.pass(pastExpiry);
@@ -416,7 +418,9 @@ preset: astro                                                  |     1 | false
     @Test
     void anEditEndsTheWindowOfAGenericPageThatHasAlreadyExpired() throws Exception {
         rig.close();
-        rig = VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply));
+        rig =
+                VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply))
+                        .inBrowser();
         servePages();
         pastExpiry = Duration.ofMinutes(2);
         start("preset: generic");

@@ -22,6 +22,7 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -310,18 +311,23 @@ public final class Auditor {
                 page.usedStandIn(hit.saved);
             }
             RecordedResponse cached = HeapCopy.of(copy);
-            PageVersion received = PageVersion.of(hit.response);
+            PageVersion received = versionOf(hit.response);
             String identity =
                     visitor.address() + " " + IDENTIFYING.stream().map(sent::all).toList();
             page.compare(
                     ByteBuffer.wrap(Sha256.of(identity)).getLong(),
                     received,
-                    hit.response.isSameAs(cached) ? received : PageVersion.of(cached),
+                    hit.response.isSameAs(cached) ? received : versionOf(cached),
                     context.clock().millis());
             updateSuspect(page);
             if (page.wantsSample()) {
                 sample(page, own, terms);
             }
+        }
+
+        private PageVersion versionOf(RecordedResponse response) throws IOException {
+            return PageVersion.of(
+                    response, route.get(RouteKey.IGNORE_RANDOM), context.clock().wallMillis());
         }
 
         void giveUp() {
@@ -388,7 +394,7 @@ public final class Auditor {
                 return false;
             }
             try {
-                page.sampled(PageVersion.of(sample), context.clock().millis());
+                page.sampled(versionOf(sample), context.clock().millis());
                 updateSuspect(page);
                 return true;
             } catch (IOException e) {

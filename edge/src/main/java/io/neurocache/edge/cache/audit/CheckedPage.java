@@ -36,7 +36,7 @@ public final class CheckedPage {
     private final long createdMillis;
     private final VersionHistory stable = new VersionHistory();
 
-    /** The history with tokens included, which reveals a token that belongs to one visitor. */
+    /** The history with harmless differences included, which reveals one that is personal. */
     private final VersionHistory exact = new VersionHistory();
 
     /** The history without widgets, which can be judged even if they are random. */

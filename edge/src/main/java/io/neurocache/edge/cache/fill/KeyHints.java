@@ -70,7 +70,7 @@ public final class KeyHints {
                     Reason.TOKEN,
                     Reason.FORM,
                     Reason.RANDOM_VALUE,
-                    Reason.CSRF_TOKEN,
+                    Reason.QUERY,
                     Reason.SIGNED_IN,
                     Reason.AUTHORIZATION);
 
@@ -351,7 +351,7 @@ public final class KeyHints {
             case INCOMPLETE -> awaitVisitor(replacement, AFTER_ERROR, "", defect);
             case UNMARKED, UNLIKE_VISITORS ->
                     awaitVisitor(replacement, AFTER_ERROR, OriginRefusals.OTHER_RESPONSE, defect);
-            case RANDOM_VALUE, CSRF_TOKEN, REDIRECT_LOOP ->
+            case RANDOM_VALUE, SET_COOKIE, QUERY, REDIRECT_LOOP ->
                     awaitVisitor(replacement, pauseAfter(replacement), "", defect);
             case null, default ->
                     refused(

@@ -234,17 +234,22 @@ final class Validation implements StaleCopy, AutoCloseable {
 
     /**
      * Draws the consequences for the stored response from a response that does not replace it. It
-     * is removed if the node's own request shows that it was taken down, so that it is not served
-     * during an outage.
+     * is removed if the node's own request shows that it was taken down, or that a page which was
+     * shared on proof has changed, so that it is not served during an outage either.
      *
      * @return the outlook that {@link #inDoubt} describes if only a visitor was turned away, or
      *     null
      */
     @Nullable Outlook judged(ResponseHead response, SharingRules.Decision decision) {
+        Label label = Label.in(response.fields());
+        if (request.own() != null && label.retires(stale.head().fields())) {
+            stale.discard();
+            return null;
+        }
         // Only a visitor's request can confirm this change, so the copy must not keep visitors from
         // the origin. The window of a preset's page is left to the rule in close().
         if (request.own() != null
-                && Label.in(response.fields()).lacksConfirmation()
+                && label.lacksConfirmation()
                 && !stale.head().freshness().isPresetPage()) {
             failedRefreshes.endWindowOf(stale);
         }

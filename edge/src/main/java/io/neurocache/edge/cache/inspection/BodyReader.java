@@ -1,7 +1,8 @@
 package io.neurocache.edge.cache.inspection;
 
+import io.neurocache.edge.cache.inspection.Render.Exact;
+import io.neurocache.edge.cache.inspection.Render.Outline;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
-import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
@@ -14,69 +15,55 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.insight.PageProblems;
-import io.neurocache.edge.model.insight.PageProblems.Session;
 import io.neurocache.edge.store.compression.GzipDecoder;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Decodes the body of one response, and finds everything in it that an inspection needs. */
+/**
+ * Decodes the body of one response, and finds everything in it that an inspection needs. Each
+ * method takes time in proportion to the decoded length.
+ */
 final class BodyReader {
-    /** The size from which a page is too large to read, both before and after it is decoded. */
-    private static final int MAX_PAGE_BYTES = 4 << 20;
+    /** The most that is read of a body, both before and after it is decoded. */
+    static final int MAX_BYTES = 4 << 20;
 
-    private static final Pattern HTML_START = Pattern.compile("<(?i:html)[\\s>]");
-    private static final Pattern PHP_ERROR = Pattern.compile("(?:Fatal|Parse) error(?:</b>)?: ");
-    private static final Pattern SCRIPT_TAG = Pattern.compile("<(/?)(?i:script)\\b");
+    /** The length of the start of an image that its {@link Outline} covers. */
+    private static final int IMAGE_START_BYTES = 1 << 10;
 
+    /** The length of the start of a page in which its title and its marks are expected. */
+    private static final int PAGE_START_BYTES = OriginSample.MAX_BODY_BYTES;
+
+    private static final Pattern TITLE = Pattern.compile("<(?i:title)[^<>]{0,200}+>([^<]*+)");
+
+    private final Route route;
     private final Fields response;
+    private final Body body;
 
-    /** The decoded body, with one character for each byte. */
-    private final String text;
+    /** The decoded body of a page, with one character for each byte. */
+    private final String html;
 
-    private final boolean hasMarks;
-    private final RandomValues values;
-    private final List<String> formActions;
-
-    /**
-     * Reads a body, in time proportional to its decoded length.
-     *
-     * @param url the public URL of the response
-     * @param target the path and query that the origin got
-     * @param body the first {@link #bytesToRead} of the encoded body, or as many as have arrived
-     * @param mayBeGuestPage whether to look for forms and random values
-     */
-    BodyReader(
-            Route route,
-            AbsoluteUrl url,
-            String target,
-            Fields response,
-            byte[] body,
-            boolean mayBeGuestPage) {
+    BodyReader(Route route, Fields response, Body body) {
+        this.route = route;
         this.response = response;
-        boolean isPage = MediaTypes.isHtml(response);
-        int maxChars = isPage ? MAX_PAGE_BYTES : Render.Image.START_BYTES;
-        text = isReadable(response) ? GzipDecoder.startOfText(response, body, maxChars) : "";
-        ApplicationMarks marks = isPage ? route.marks() : null;
-        int startChars = Math.min(text.length(), OriginSample.MAX_BODY_BYTES);
-        hasMarks = marks != null && marks.areIn(response, text.substring(0, startChars));
-        if (mayBeGuestPage) {
-            values = RandomValues.in(text, response, target, route.get(RouteKey.IGNORE_RANDOM));
-            formActions = formActions(route, url);
-        } else {
-            values = RandomValues.NONE;
-            formActions = List.of();
-        }
+        this.body = body;
+        html = MediaTypes.isHtml(response) ? decoded(MAX_BYTES) : "";
     }
 
-    /** Returns how much of the encoded body of a response with these headers is needed. */
-    static int bytesToRead(Fields response) {
-        if (MediaTypes.isHtml(response)) {
-            return MAX_PAGE_BYTES;
-        }
-        // Twice the size is enough for any gzip encoding of an image's start.
-        return isImage(response) ? 2 * Render.Image.START_BYTES : 0;
+    private String decoded(int maxChars) {
+        return isReadable(response)
+                ? GzipDecoder.startOfText(response, body.bytes(), maxChars)
+                : "";
+    }
+
+    /** Returns how much of an encoded body is needed for its {@link #outline}. */
+    static int bytesForOutline(Fields response) {
+        // Twice the size is enough for any gzip encoding.
+        return 2
+                * (MediaTypes.isHtml(response)
+                        ? PAGE_START_BYTES
+                        : isImage(response) ? IMAGE_START_BYTES : 0);
     }
 
     static boolean isImage(Fields response) {
@@ -85,68 +72,93 @@ final class BodyReader {
 
     /** Returns whether the node can decode the body of a response with these headers. */
     static boolean isReadable(Fields response) {
-        String coding = response.combined("Content-Encoding");
-        return coding == null || coding.equals("gzip");
+        return !response.contains("Content-Encoding") || isGzip(response);
+    }
+
+    static boolean isGzip(Fields response) {
+        return "gzip".equals(response.combined("Content-Encoding"));
     }
 
     /**
-     * Returns what the headers alone show about a response that is not a page.
+     * Returns what the headers alone show about a response.
      *
      * @param length the length of the encoded body in bytes, or -1 if it is unknown
      */
-    static Sample unread(Fields response, long length) {
-        Render render =
-                isImage(response)
-                        ? Render.Image.of(response, length)
-                        : new Render.Other(MediaTypes.of(response).hashCode());
-        return new Sample(render, RandomValues.NONE, Label.NONE);
+    static Outline unread(Fields response, long length) {
+        boolean hasLength = isImage(response) && !response.contains("Content-Encoding");
+        return new Outline(
+                MediaTypes.of(response).hashCode(), hasLength ? length : Outline.ANY, Outline.ANY);
     }
 
     /**
-     * Returns what the body shows.
+     * Returns the outline of a response. A page's marks show its source better than its title does.
      *
      * @param length the length of the encoded body in bytes, or -1 if it is unknown
-     * @param isComplete whether this reader has been given the whole body
      */
-    Sample sample(long length, boolean isComplete) {
-        if (!MediaTypes.isHtml(response)) {
-            Sample sample = unread(response, length);
-            boolean hasStart = isComplete || text.length() == Render.Image.START_BYTES;
-            return hasStart && sample.render() instanceof Render.Image image
-                    ? new Sample(image.startingWith(text), RandomValues.NONE, Label.NONE)
-                    : sample;
+    Outline outline(long length) {
+        Outline headers = unread(response, length);
+        if (hasMarks() || !isReadable(response)) {
+            return headers;
         }
-        Label defect = formActions.isEmpty() ? Label.NONE : Label.of(Reason.FORM);
-        if (!isComplete || text.length() == MAX_PAGE_BYTES || isCutOff(text)) {
-            defect = Label.of(Reason.INCOMPLETE);
-        }
-        return new Sample(Render.Page.of(text, hasMarks, values.digest()), values, defect);
+        int start =
+                MediaTypes.isHtml(response)
+                        ? title()
+                        : isImage(response)
+                                ? (int) PageText.hash(decoded(IMAGE_START_BYTES))
+                                : Outline.ANY;
+        return new Outline(headers.type(), headers.bytes(), start);
+    }
+
+    private int title() {
+        Matcher title = TITLE.matcher(html).region(0, Math.min(html.length(), PAGE_START_BYTES));
+        return title.find() ? title.group(1).hashCode() : 0;
     }
 
     /**
-     * Returns whether a page ends early. PHP and other runtimes cannot take back the status 200
-     * once they have begun to send a page, so after a fatal error they simply stop.
+     * Returns the sample of an image that needs proof.
+     *
+     * @param length the length of an image that is larger than {@link #MAX_BYTES}, or else 0
      */
-    static boolean isCutOff(String html) {
-        if (!HTML_START.matcher(html).find()) {
-            // A fragment has no end tag either, but it has content other than an error message.
-            return html.isBlank() || PHP_ERROR.matcher(html).find();
-        }
-        int end = html.lastIndexOf("</");
-        while (end >= 0 && !html.regionMatches(true, end, "</html", 0, "</html".length())) {
-            end = html.lastIndexOf("</", end - 1);
-        }
-        if (end < 0) {
-            return true;
-        }
-        // The end tag does not count if it is in one of the strings of a script.
-        Matcher script = SCRIPT_TAG.matcher(html);
-        return script.find(end) && !script.group(1).isEmpty();
+    Sample exactImage(long length) {
+        long hash = isGzip(response) ? PageText.hash(decoded(MAX_BYTES)) : body.hash();
+        long whole = hash + MediaTypes.of(response).hashCode() + (length << Integer.SIZE);
+        return new Sample(new Exact(List.of(whole), 0, List.of()), null, Label.NONE);
     }
 
-    private List<String> formActions(Route route, AbsoluteUrl url) {
+    /**
+     * Returns the sample of a complete page that needs proof.
+     *
+     * @param cookies the {@code name=value} pairs that the response sets, apart from harmless ones
+     * @param nowMillis the wall-clock time
+     */
+    Sample exactPage(List<String> cookies, long nowMillis) {
+        var text = new PageText(html, response, route.get(RouteKey.IGNORE_RANDOM), nowMillis);
+        List<Integer> hashes = cookies.stream().map(pair -> (int) PageText.hash(pair)).toList();
+        return new Sample(new Exact(text.hashes(), title(), hashes), text, Label.NONE);
+    }
+
+    /** Returns the sample of a page that is never stored as it is. */
+    Sample defective(Reason defect) {
+        return new Sample(unread(response, -1), null, Label.of(defect));
+    }
+
+    /** Returns whether a page is too large to read, or has been cut off. */
+    boolean isCutOff() {
+        return html.length() == MAX_BYTES || PageEnd.isMissing(html);
+    }
+
+    /**
+     * Returns the paths to which the forms are sent that keep a page out of the cache. The result
+     * may include {@link PageProblems#ESSENTIAL}.
+     *
+     * @param url the public URL of the page
+     */
+    List<String> formActions(AbsoluteUrl url) {
+        if (!response.contains("Set-Cookie")) {
+            return List.of();
+        }
         List<Glob> ignored = route.get(RouteKey.IGNORE_FORMS);
-        return FormFinder.actions(response, text).stream()
+        return FormFinder.actions(html).stream()
                 .distinct()
                 .map(action -> action.equals(PageProblems.ESSENTIAL) ? action : pathOf(url, action))
                 .filter(path ->
@@ -160,25 +172,11 @@ final class BodyReader {
         return Objects.requireNonNullElse(page.resolve(action), page).target().split("\\?", 2)[0];
     }
 
-    /** Returns the paths to which the forms are sent that keep a guest page out of the cache. */
-    List<String> formActions() {
-        return formActions;
-    }
-
+    /** Returns whether the response is a page with the marks of its application. */
     boolean hasMarks() {
-        return hasMarks;
-    }
-
-    /** Returns what a guest page gives its guest. A CSRF token may be in the text or a cookie. */
-    Session session() {
-        if (!response.contains("Set-Cookie")) {
-            return Session.NONE;
-        }
-        boolean hasToken =
-                values.hasCsrfToken()
-                        || Cookies.setBy(response).stream()
-                                .map(Cookies::name)
-                                .anyMatch(FormFinder::isCsrfCookie);
-        return hasToken ? Session.COOKIE_AND_TOKEN : Session.COOKIE;
+        ApplicationMarks marks = MediaTypes.isHtml(response) ? route.marks() : null;
+        return marks != null
+                && marks.areIn(
+                        response, html.substring(0, Math.min(html.length(), PAGE_START_BYTES)));
     }
 }

@@ -2,16 +2,20 @@ package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.cache.inspection.ReadingCall.Plan;
+import io.neurocache.edge.cache.inspection.Render.Exact;
+import io.neurocache.edge.cache.inspection.Render.Outline;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.ServedRange;
-import io.neurocache.edge.cache.upstream.StaleCopy;
+import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.AbsoluteUrl;
-import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.GuestPages;
+import io.neurocache.edge.http.rules.KeyFields;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.ResponseTimes;
@@ -19,33 +23,35 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Storability.Reason;
-import io.neurocache.edge.model.config.Prefetch;
+import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.PageProblems;
-import io.neurocache.edge.model.insight.PageProblems.Session;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides about the {@link Label} of one response. A {@link ReadingCall} first calls {@link
  * #begin}, and then {@link #labeled} and {@link #read} in either order.
  *
- * <p>The answer to the node's own request is rejected for the first of these reasons that applies:
+ * <p>A page or an image <i>needs proof</i> if nobody has given it a lifetime, unless it has the
+ * marks of its application. The answer to the node's own request is rejected for the first of these
+ * reasons that applies:
  *
  * <ol>
+ *   <li>It is a possible guest page whose URL has a query that may do something.
  *   <li>It is a page without the marks that its application is known to have.
  *   <li>It is a page that has been cut off, or that the node could not read to its end.
- *   <li>It is a possible guest page with a form that may need its session.
- *   <li>It matches neither the last response that visitors got nor the stored copy. For a guest
- *       page, a match includes its random values.
+ *   <li>It is a page that needs proof, sets a cookie and has a form that writes.
+ *   <li>It fails the comparison in {@link Proof}.
  * </ol>
  *
  * <p>A visitor's response is never stored if its lifetime is a guess, but it makes the node send
- * its own request. It gets the defect of the URL's latest render as its label, so that the node
+ * its own request. It gets the verdict on the URL's latest renders as its label, so that the node
  * does not keep asking for a page that it would reject.
  *
  * <p>A redirect to its own cache key is rejected whoever has requested it.
@@ -53,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 final class Inspection {
     private static final Duration GUEST_HOLD_TIME = Duration.ofMillis(100);
     private static final int GUEST_HOLD_BYTES = 128 << 10;
+    private static final int MAX_COOKIES = 64;
 
     private final PageInspector inspector;
     private final RenderHistory history;
@@ -60,9 +67,13 @@ final class Inspection {
     private final CallWrapper.Request request;
     private final Route route;
     private final boolean isOwn;
+    private final Proof proof;
 
     /** The cache key together with the route, whose settings may change the response. */
-    private final String key;
+    private final String urlKey;
+
+    /** Identifies the variant of the URL that the request selects. */
+    private String key = "";
 
     private ResponseHead received = new ResponseHead(200, Fields.EMPTY);
 
@@ -74,7 +85,7 @@ final class Inspection {
     /** The terms on which the response would be shared, or null if it is not cacheable. */
     private @Nullable SharingTerms terms;
 
-    /** The label, or null while it depends on how much of a visitor's response is held back. */
+    /** The label, or null while it depends on something that has not been read yet. */
     private @Nullable Label label = Label.NONE;
 
     Inspection(PageInspector inspector, CallWrapper.Request request, Route route) {
@@ -84,12 +95,17 @@ final class Inspection {
         this.request = request;
         this.route = route;
         this.isOwn = request.caller().purpose() != Purpose.VISITOR;
-        this.key = route.identity() + request.key();
+        this.proof = new Proof(history, request, route);
+        this.urlKey = route.identity() + request.key();
     }
 
     /** Returns whether the URL may stay out of the cache unless this response can be read. */
     boolean mustRead() {
-        return isForGuest() || history.isInDoubt(key);
+        return (isForGuest() && route.mayRefreshQueryOf(request.key())) || isInDoubt();
+    }
+
+    private boolean isInDoubt() {
+        return !history.note("doubt " + urlKey).isEmpty();
     }
 
     private boolean isForGuest() {
@@ -100,12 +116,12 @@ final class Inspection {
     /** Returns how much of a response's body to read, or null if its headers are enough. */
     @Nullable Plan begin(ResponseHead head, long bodyLength) {
         received = head;
+        label = Label.NONE;
         Label ofPeer = Label.in(head.fields());
         if (request.isFromPeer().getAsBoolean() && !(isOwn && ofPeer.lacksConfirmation())) {
             // A signed-in visitor's request goes straight to the origin, as do some others. This
             // node may therefore be able to confirm what the peer could not, but nothing else.
             label = ofPeer;
-            noteGuestPage(ofPeer);
             return null;
         }
         if (AbsoluteUrl.isRedirect(head)) {
@@ -121,9 +137,11 @@ final class Inspection {
             return null;
         }
         length = range.length();
-        var whole = new ResponseHead(200, head.fields());
-        mayBeGuestPage = isForGuest() && GuestPages.isCandidate(whole) && isReadable();
-        terms = termsOf((mayBeGuestPage ? Label.GUEST_PAGE : Label.NONE).applyTo(whole));
+        if (!findTerms(new ResponseHead(200, head.fields()))) {
+            label = Label.of(Reason.QUERY);
+            notePage(Reason.QUERY, queryNames());
+            return null;
+        }
         boolean isWhole =
                 request.head().method().equals("GET") && range.from() == 0 && range.end() == length;
         return isOwn ? planForNode(isWhole) : planForVisitor(isWhole);
@@ -137,7 +155,60 @@ final class Inspection {
         return received.fields().contains("Cache-Control")
                 && !isPage()
                 && !isImage()
-                && !history.isInDoubt(key);
+                && !isInDoubt();
+    }
+
+    /**
+     * Finds the terms and the variant of a response, or returns false if its query rules it out.
+     */
+    private boolean findTerms(ResponseHead whole) {
+        boolean isCandidate = isForGuest() && GuestPages.isCandidate(whole);
+        boolean isRuledOut =
+                isCandidate
+                        && !route.mayRefreshQueryOf(request.key())
+                        && !SharingRules.hasToken(url().target());
+        mayBeGuestPage = isCandidate && !isRuledOut && isReadable();
+        SharingRules.Decision decision =
+                decide((mayBeGuestPage ? Label.GUEST_PAGE : Label.NONE).applyTo(whole));
+        terms = decision.terms();
+        if (isRuledOut && (terms == null || isGuess())) {
+            return false;
+        }
+        key = terms == null ? urlKey : variantKey(decision.fields());
+        return true;
+    }
+
+    private SharingRules.Decision decide(ResponseHead response) {
+        long now = inspector.clock.millis();
+        AbsoluteUrl url = url();
+        return SharingRules.decide(
+                Sender.ANONYMOUS,
+                new RequestHead("GET", url.scheme(), url.authority(), url.target(), Fields.EMPTY),
+                response,
+                new ResponseTimes(now, now, inspector.clock.wallMillis()),
+                route.storePolicy());
+    }
+
+    /**
+     * Identifies the request's variant, so that a visitor confirms no page of another language or
+     * format. The visitors' Vary header counts for the node too, because a firewall's page has
+     * none.
+     */
+    private String variantKey(Fields stored) {
+        String note = "vary " + urlKey;
+        if (!isOwn) {
+            history.setNote(note, String.join(",", VaryKey.nominated(stored)));
+        }
+        Fields sent = route.filterCookies(request.head().fields());
+        return urlKey + VaryKey.identify(Tokens.list(history.note(note)), sent);
+    }
+
+    private List<String> queryNames() {
+        return Stream.of(url().target().split("[?&;]", -1))
+                .skip(1)
+                .filter(parameter -> !route.mayRefreshQueryOf("?" + parameter))
+                .map(parameter -> parameter.split("=", 2)[0])
+                .toList();
     }
 
     /** A part is not judged, because it is either fetched again whole or is of a large file. */
@@ -145,13 +216,23 @@ final class Inspection {
         if (!isWhole || (terms == null && !(isPage() && route.marks() != null))) {
             return null;
         }
-        if (isPage() || (isImage() && isReadable())) {
+        if (isPage() || (isImage() && (isGuess() || isReadable()))) {
             label = Label.of(Reason.INCOMPLETE);
-            int bytes = BodyReader.bytesToRead(received.fields());
-            return new Plan(bytes, bytes, ReadingCall.MAX_TIME);
+            return new Plan(
+                    Body.kept(new byte[0]), bytesToRead(), bytesToRead(), ReadingCall.MAX_TIME);
         }
-        label = judge(BodyReader.unread(received.fields(), length));
+        label = judge(unread());
         return null;
+    }
+
+    private int bytesToRead() {
+        return isPage() || isGuess()
+                ? BodyReader.MAX_BYTES
+                : BodyReader.bytesForOutline(received.fields());
+    }
+
+    private Sample unread() {
+        return new Sample(BodyReader.unread(received.fields(), length), null, Label.NONE);
     }
 
     private @Nullable Plan planForVisitor(boolean isWhole) {
@@ -164,81 +245,45 @@ final class Inspection {
             return null;
         }
         if (!mayConfirm(isWhole)) {
-            label = isGuess() && !expectsMarks() ? Label.of(Reason.UNCONFIRMED) : Label.NONE;
+            if (isGuess() && !expectsMarks()) {
+                Label known = labelOfVisit();
+                label = known.defect() == null ? Label.of(Reason.UNCONFIRMED) : known;
+            }
             return null;
         }
-        if (!isPage() && !(isImage() && isWhole && isReadable())) {
-            history.visitorGot(key, BodyReader.unread(received.fields(), length), isFromReader());
+        if (!isPage() && !(isImage() && isWhole && (isGuess() || isReadable()))) {
+            history.visitorGot(key, key, unread());
             return null;
         }
         label = null;
-        int bytes = BodyReader.bytesToRead(received.fields());
         if (mayBeGuestPage) {
-            return new Plan(bytes, GUEST_HOLD_BYTES, GUEST_HOLD_TIME);
+            return new Plan(
+                    Body.kept(new byte[0]), bytesToRead(), GUEST_HOLD_BYTES, GUEST_HOLD_TIME);
         }
-        return isReadable() ? new Plan(bytes, 0, Duration.ZERO) : null;
+        boolean isHashed = isImage() && isGuess() && !BodyReader.isGzip(received.fields());
+        return isHashed || isReadable()
+                ? new Plan(
+                        isHashed ? Body.hashed() : Body.kept(new byte[0]),
+                        bytesToRead(),
+                        0,
+                        Duration.ZERO)
+                : null;
     }
 
     /**
      * Returns whether a visitor's response shows what the node should get. Origins often treat bots
-     * and hotlinks like the node. A known crawler's response therefore does not count, and a
-     * script's or a hotlink's only until an ordinary reader has been seen. A page with marks needs
-     * no such caution, because a challenge would lack them.
-     *
-     * <p>Many quiet pages are known only from crawlers. Where pages are kept warm, a crawler's
-     * response therefore counts if readers and the node get the same pages of the site, and it
-     * {@linkplain #isGenuine has their layout}.
+     * like the node, so only a browser confirms a page that needs proof. A page with marks needs no
+     * such caution, because a challenge would lack them.
      */
     private boolean mayConfirm(boolean isWhole) {
+        Fields sent = request.head().fields();
         if (isPage() && (!isWhole || expectsMarks())) {
             return isWhole;
         }
-        if (isFromCrawler()) {
-            return mayBeGuestPage
-                    && route.get(RouteKey.PREFETCH) == Prefetch.WARM
-                    && !history.hasReader(key)
-                    && history.layout(route.site()) != null;
+        if (isGuess() && (isPage() || (isImage() && !isWhole))) {
+            return isWhole && Browsers.haveSent(sent);
         }
-        return isFromReader() || !history.hasReader(key);
-    }
-
-    private boolean isFromCrawler() {
-        return Crawlers.matches(userAgent());
-    }
-
-    /** Returns whether a visitor's response, which {@link #mayConfirm}, is what it seems to be. */
-    private boolean isGenuine(Render render) {
-        Render.Page layout = history.layout(route.site());
-        return !isFromCrawler() || expectsMarks() || (layout != null && layout.hasLayoutOf(render));
-    }
-
-    /** Returns whether a browser has sent the request, and for an image, from the site's pages. */
-    private boolean isFromReader() {
-        if (!isImage()) {
-            return userAgent().startsWith("Mozilla/");
-        }
-        Fields sent = request.head().fields();
-        String referrer = sent.first("Referer");
-        AbsoluteUrl page = referrer == null ? null : url().resolve(referrer);
-        return (page != null && page.host().equals(url().host()))
-                || String.valueOf(sent.first("Sec-Fetch-Site")).startsWith("same-");
-    }
-
-    private String userAgent() {
-        return Objects.requireNonNullElse(request.head().fields().first("User-Agent"), "");
-    }
-
-    private @Nullable SharingTerms termsOf(ResponseHead response) {
-        long now = inspector.clock.millis();
-        AbsoluteUrl url = url();
-        return SharingRules.decide(
-                        Sender.ANONYMOUS,
-                        new RequestHead(
-                                "GET", url.scheme(), url.authority(), url.target(), Fields.EMPTY),
-                        response,
-                        new ResponseTimes(now, now, inspector.clock.wallMillis()),
-                        route.storePolicy())
-                .terms();
+        return !Crawlers.matches(Objects.requireNonNullElse(sent.first("User-Agent"), ""));
     }
 
     /**
@@ -256,7 +301,7 @@ final class Inspection {
                         ? new AbsoluteUrl(url.scheme(), url.authority(), target.target())
                         : target;
         if (!route.pageKey(next.scheme(), next.authority(), next.target()).equals(request.key())
-                || termsOf(Label.NONE.applyTo(received)) == null) {
+                || decide(Label.NONE.applyTo(received)).terms() == null) {
             return Label.NONE;
         }
         Label loop = Label.of(Reason.REDIRECT_LOOP);
@@ -268,170 +313,169 @@ final class Inspection {
     }
 
     /**
-     * Examines the body.
+     * Examines as much of the body as has been collected.
      *
-     * @param body as much of the encoded body as has been collected
      * @param isComplete whether that is the whole body
      */
-    void read(byte[] body, boolean isComplete) {
-        BodyReader reader = reader(received.fields(), body);
+    void read(Body body, boolean isComplete) {
+        var reader = new BodyReader(route, received.fields(), body);
         if (isPage() && route.marks() != null) {
             inspector.marks.learn(route.site(), !isOwn, reader.hasMarks());
         }
-        Sample sample = reader.sample(length, isComplete);
-        if (isOwn) {
-            label =
-                    expectsMarks() && !reader.hasMarks()
-                            ? Label.of(Reason.UNMARKED)
-                            : judge(sample);
-        } else if (!isGenuine(sample.render())) {
-            label = Label.of(Reason.UNCONFIRMED);
-        } else if (isComplete || body.length == BodyReader.bytesToRead(received.fields())) {
-            // Any other response was too slow, for which its visitor may be to blame.
-            history.visitorGot(key, sample, isFromReader() && (!isFromCrawler() || expectsMarks()));
+        // Any other response was too slow, for which its visitor may be to blame.
+        boolean isRead = isComplete || body.size() == bytesToRead();
+        if (isOwn && expectsMarks() && !reader.hasMarks()) {
+            label = Label.of(Reason.UNMARKED);
+        } else if (isOwn && (isRead || isPage())) {
+            label = judge(sample(reader, isComplete));
+        } else if (!isOwn && isRead && (reader.hasMarks() || !expectsMarks())) {
+            visitorGot(sample(reader, isComplete));
         }
-        if (mayBeGuestPage) {
-            label = guestLabel(Objects.requireNonNullElseGet(label, this::defectOfVisit), reader);
-        }
-        if (isGuess()) {
-            report(history.defect(key));
+        if (isPage() && isGuess()) {
+            report(history.verdict(key));
         }
     }
 
-    private BodyReader reader(Fields response, byte[] body) {
-        return new BodyReader(
-                route, url(), request.head().target(), response, body, mayBeGuestPage);
+    /** Returns whether the response that has been read must be dropped and requested again. */
+    boolean wantsSecondRender() {
+        return isOwn && label == null;
     }
 
-    /** Judges the answer to the node's own request. */
-    private Label judge(Sample sample) {
+    private Sample sample(BodyReader reader, boolean isComplete) {
+        if (isPage() && (!isComplete || reader.isCutOff())) {
+            return reader.defective(Reason.INCOMPLETE);
+        }
+        if (!isGuess() || reader.hasMarks()) {
+            return new Sample(reader.outline(length), null, Label.NONE);
+        }
+        if (!isPage()) {
+            return reader.exactImage(isComplete ? 0 : length);
+        }
+        List<String> actions = reader.formActions(url());
+        if (!actions.isEmpty()) {
+            notePage(Reason.FORM, actions);
+            return reader.defective(Reason.FORM);
+        }
+        List<String> cookies = cookiesThatMatter();
+        boolean hasSameCookie = history.verdict(key).defect() == Reason.SET_COOKIE;
+        notePage(hasSameCookie ? Reason.SET_COOKIE : null, List.of());
+        return reader.exactPage(cookies, inspector.clock.wallMillis());
+    }
+
+    /**
+     * Returns the cookies that the response sets, and that may be a referral if they never vary.
+     */
+    private List<String> cookiesThatMatter() {
+        if (route.storePolicy().setCookie() == StorePolicy.SetCookie.STRIP) {
+            return List.of();
+        }
+        return received.fields().all("Set-Cookie").stream()
+                .filter(line -> !Cookies.isDeletion(line, inspector.clock.wallMillis()))
+                .map(Cookies::pairOf)
+                .filter(pair -> !KeyFields.isLanguage(pair))
+                .filter(pair -> !route.cookieFilter().isDeclaredHarmless(Cookies.name(pair)))
+                .limit(MAX_COOKIES)
+                .toList();
+    }
+
+    /**
+     * Counts a browser's view of a page, and what keeps that page out of the cache, if anything.
+     */
+    private void notePage(@Nullable Reason obstacle, List<String> names) {
+        if (!isOwn && Browsers.haveSent(request.head().fields())) {
+            problems.pageRead(route.site(), url().target(), obstacle, names);
+        }
+    }
+
+    private void visitorGot(Sample sample) {
+        String referenceKey = key;
+        if (isImage() && sample.render() instanceof Exact image) {
+            if (Browsers.haveSentFromOwnPage(request.head().fields(), request.key())) {
+                inspector.ownPageGot(request.key(), image.proof());
+            } else {
+                referenceKey = Proof.foreign(key);
+            }
+        }
+        // In observe mode, a visitor's response stands in for the answer to the node's own request.
+        Render before = history.reference(referenceKey);
+        if (route.isObserved()
+                && before != null
+                && !sample.render().matches(before)
+                && !history.awaitsVisitor(key)
+                && history.verdict(key).equals(Label.NONE)) {
+            var _ = history.reject(key, sample);
+        } else {
+            history.visitorGot(key, referenceKey, sample);
+        }
+    }
+
+    /** Judges the answer to the node's own request, or returns null to ask for a second render. */
+    private @Nullable Label judge(Sample sample) {
         if (terms == null) {
             return Label.NONE;
         }
-        boolean showsLayout = mayBeGuestPage && history.hasReader(key);
-        if (!sample.defect().equals(Label.NONE) || !isConfirmed(sample.render())) {
-            if (showsLayout && sample.defect().equals(Label.NONE)) {
-                history.suspect(route.site());
-            }
-            return history.reject(key, variant(), sample);
-        }
-        if (showsLayout) {
-            history.setLayout(route.site(), sample.render());
-        }
-        history.accept(key, sample.render());
-        problems.accepted(route.site(), request.key());
-        return Label.NONE;
-    }
-
-    /** Returns whether a render matches something that visitors have got. */
-    private boolean isConfirmed(Render render) {
-        Render reference = history.reference(key);
-        if (matches(render, reference) || matches(render, history.reference(variant()))) {
-            return true;
-        }
-        Render stored = storedRender();
-        if (stored != null) {
-            return render.matches(stored);
-        }
-        // An operator's prefetch and a read-ahead are for URLs that nobody has visited.
-        Purpose purpose = request.caller().purpose();
-        boolean isUnvisited = purpose == Purpose.PREFETCH || purpose == Purpose.READ_AHEAD;
-        return reference == null
-                && switch (render) {
-                    case Render.Other _ -> true;
-                    case Render.Image _ -> isUnvisited;
-                    case Render.Page page -> page.hasMarks() || (isUnvisited && !mayBeGuestPage);
+        Label ifProven = mayBeGuestPage ? Label.GUEST_PAGE : Label.NONE;
+        Label result =
+                switch (sample.render()) {
+                    case Render _ when sample.defect().defect() != null ->
+                            history.reject(key, sample);
+                    case Exact page when isPage() -> proof.ofPage(key, sample, page, ifProven);
+                    case Exact image -> proof.ofImage(key, sample, image);
+                    case Outline outline -> {
+                        Label found = proof.ofOutline(key, sample, outline);
+                        yield found.equals(Label.NONE) ? ifProven : found;
+                    }
                 };
-    }
-
-    private static boolean matches(Render render, @Nullable Render reference) {
-        return reference != null && render.matches(reference);
-    }
-
-    /** Identifies the node's own request, which has only the headers that select its variant. */
-    private String variant() {
-        var headers = new StringBuilder();
-        request.head().fields().forEach((name, value) -> headers.append(name).append(value));
-        return key + ' ' + headers.toString().hashCode();
-    }
-
-    /**
-     * Returns the fingerprint of the stored copy, which outlasts a restart. Returns null if there
-     * is no copy, or if it is a page that cannot be read at once.
-     */
-    private @Nullable Render storedRender() {
-        StaleCopy copy = request.copy();
-        if (copy == null || copy.stored().status() != 200) {
-            return null;
+        if (result != null) {
+            boolean isAccepted = result.defect() == null;
+            history.setNote("doubt " + urlKey, isAccepted ? "" : "rejected");
+            if (isAccepted) {
+                problems.accepted(route.site(), request.key());
+            }
         }
-        Fields fields = copy.stored().fields();
-        byte[] start =
-                BodyReader.isReadable(fields)
-                        ? copy.startIfLoaded(BodyReader.bytesToRead(fields))
-                        : null;
-        if (start != null) {
-            return reader(fields, start)
-                    .sample(copy.contentLength(), /* isComplete= */ true)
-                    .render();
-        }
-        return MediaTypes.isHtml(fields)
-                ? null
-                : BodyReader.unread(fields, copy.contentLength()).render();
+        return result;
     }
 
-    /**
-     * Returns the response's head with its label.
-     *
-     * @param start as much of the encoded body as has been held back
-     */
-    ResponseHead labeled(byte[] start) {
+    /** Returns the response's head with its label, given as much of the body as was held back. */
+    ResponseHead labeled(Body start) {
         Label result = label;
         if (result == null) {
-            result = isGuess() ? defectOfVisit() : Label.NONE;
-            if (mayBeGuestPage) {
-                result = guestLabel(result, reader(received.fields(), start));
+            result = isGuess() ? labelOfVisit() : Label.NONE;
+            if (mayBeGuestPage && result.defect() == null) {
+                boolean hasForm =
+                        !new BodyReader(route, received.fields(), start)
+                                .formActions(url())
+                                .isEmpty();
+                result =
+                        hasForm
+                                ? Label.of(Reason.FORM)
+                                : Label.GUEST_PAGE.with(result.difference());
             }
         }
         return result.applyTo(received);
     }
 
     /**
-     * Returns the defect of the URL's latest render. In observe mode, a visitor's response stands
-     * in for the node's, so it must not be stored either if it differs from the one before.
+     * Returns the label of a visitor's response, which follows from the URL's latest renders. If
+     * only the node gets another page, that response remains cacheable, so that the node tries
+     * again.
      */
-    private Label defectOfVisit() {
-        Label defect = history.defect(key);
-        return defect.equals(Label.NONE) && route.isObserved() && history.isInDoubt(key)
-                ? Label.of(Reason.UNCONFIRMED)
-                : defect;
+    private Label labelOfVisit() {
+        Label verdict = history.verdict(key);
+        if (route.isObserved()) {
+            return verdict.equals(Label.NONE) && history.awaitsVisitor(key)
+                    ? Label.of(Reason.UNCONFIRMED)
+                    : verdict;
+        }
+        return verdict.lacksConfirmation() ? Label.NONE.with(verdict.difference()) : verdict;
     }
 
-    /** Returns the label of a possible guest page, given the defect that is already known. */
-    private Label guestLabel(Label defect, BodyReader page) {
-        problems.pageRead(route.site(), url().target(), page.formActions(), page.session());
-        boolean needsCookie = page.session() == Session.COOKIE_AND_TOKEN;
-        if (!defect.equals(Label.NONE)) {
-            return defect;
-        }
-        if (!page.formActions().isEmpty()) {
-            return Label.of(Reason.FORM);
-        }
-        if (needsCookie && problems.passesTokenPages(route.site())) {
-            return Label.of(Reason.CSRF_TOKEN);
-        }
-        return needsCookie ? Label.GUEST_PAGE_WITH_TOKEN : Label.GUEST_PAGE;
-    }
-
-    /** A guest's write comes to this node even if a peer has read the page that sent it. */
-    private void noteGuestPage(Label ofPeer) {
-        if (ofPeer.equals(Label.GUEST_PAGE_WITH_TOKEN)) {
-            problems.pageRead(route.site(), url().target(), List.of(), Session.COOKIE_AND_TOKEN);
-        }
-    }
-
-    private void report(Label defect) {
-        if (defect.defect() == Reason.INCOMPLETE || defect.defect() == Reason.RANDOM_VALUE) {
-            problems.rejected(route.site(), request.key(), defect);
+    private void report(Label verdict) {
+        Reason defect = verdict.defect();
+        if (defect == Reason.INCOMPLETE
+                || defect == Reason.RANDOM_VALUE
+                || (defect == Reason.UNLIKE_VISITORS && !verdict.difference().first().isEmpty())) {
+            problems.rejected(route.site(), request.key(), verdict);
         }
     }
 
@@ -457,10 +501,7 @@ final class Inspection {
         return BodyReader.isReadable(received.fields());
     }
 
-    /** Returns the public URL, which may differ from the one that the origin gets. */
     private AbsoluteUrl url() {
-        String page = request.key();
-        return new AbsoluteUrl(
-                CacheKey.scheme(page), CacheKey.authority(page), CacheKey.target(page));
+        return AbsoluteUrl.ofKey(request.key());
     }
 }

@@ -1,15 +1,12 @@
 package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.edge.cache.upstream.CallWrapper;
-import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
-import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Slice;
@@ -20,7 +17,6 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.PageProblems;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
@@ -32,15 +28,12 @@ import java.util.function.ToLongFunction;
  *
  * <p>Nobody looks at the answer to the node's own request before it is served for minutes or hours.
  * That answer is therefore held back until it has been read, and is stored only if it is complete
- * and resembles what a visitor got. Visitors' responses are read to know what they got. They are
- * not held back, except for the start of a possible guest page. {@link Inspection} has the rules.
+ * and matches what a visitor got. Visitors' responses are read to know what they got. They are not
+ * held back, except for the start of a possible guest page. {@link Inspection} has the rules.
  *
  * <p>The inspector also reports to {@link PageProblems} what an operator should know.
  */
 public final class PageInspector implements CallWrapper {
-    /** The statuses with which popular frameworks reject a write that lacks its CSRF token. */
-    private static final Set<Integer> REJECTIONS = Set.of(400, 403, 419, 422);
-
     // These limit the bodies that are being read, with one permit per byte. Visitors have their own
     // limit, because they decide how quickly their responses arrive.
     private final Semaphore memoryForNode = new Semaphore(12 << 20);
@@ -84,17 +77,42 @@ public final class PageInspector implements CallWrapper {
             return send.apply(head, listener);
         }
         if (!request.isPlainRead() || !route.isCached()) {
-            boolean isWatched = !head.isSafe() && !route.isObserved() && isGuest(head, route);
-            return send.apply(
-                    head,
-                    isWatched ? new GuestWrite(problems, request, route, listener) : listener);
+            return send.apply(head, listener);
         }
         var inspection = new Inspection(this, request, route);
         boolean isForVisitor = request.caller().purpose() == Purpose.VISITOR;
         Semaphore memory = isForVisitor ? memoryForVisitors : memoryForNode;
-        var call = new ReadingCall(request.loop(), inspection, memory, listener);
-        call.forwardTo(send.apply(inspection.mustRead() ? readable(head) : head, call));
+        RequestHead sent = inspection.mustRead() ? readable(head) : head;
+        var call =
+                new ReadingCall(
+                        request.loop(),
+                        inspection,
+                        memory,
+                        listener,
+                        next -> send.apply(sent, next));
+        call.start();
         return call;
+    }
+
+    /**
+     * Returns whether one of the site's own pages has got the image that a copy holds. This method
+     * takes no lock.
+     *
+     * @param proof the proof in the copy's label
+     */
+    public boolean hasOwnPageGot(String key, String proof) {
+        return !history.note(key + ' ' + proof).isEmpty();
+    }
+
+    /** Records what {@link #hasOwnPageGot} returns. */
+    void ownPageGot(String key, String proof) {
+        history.setNote(key + ' ' + proof, "confirmed");
+    }
+
+    /** Forgets why pages are not stored. Call this when the configuration changes. */
+    public void routesReplaced() {
+        history.dropVerdicts();
+        problems.clear();
     }
 
     /** Returns whether a request has no session, on a route with {@code sharing: guest-pages}. */
@@ -116,28 +134,5 @@ public final class PageInspector implements CallWrapper {
                         && !StaticFiles.hasExtension(request.target())
                         && !Signatures.isSigned(request);
         return mayChange ? request.with(AcceptEncoding.NAME, AcceptEncoding.GZIP) : request;
-    }
-
-    /** Watches for the application to reject a browser's write that came without a session. */
-    private record GuestWrite(
-            PageProblems problems, Request request, Route route, OriginListener next)
-            implements ForwardingListener {
-        @Override
-        public void head(ResponseHead head, long bodyLength) {
-            if (REJECTIONS.contains(head.status())) {
-                Fields sent = request.head().fields();
-                String referrer = sent.first("Referer");
-                AbsoluteUrl page =
-                        referrer == null ? null : AbsoluteUrl.of(request.head()).resolve(referrer);
-                problems.writeRejected(
-                        route.site(),
-                        new PageProblems.Write(
-                                page == null ? "" : page.target(),
-                                sent.contains("Sec-Fetch-Mode"),
-                                request.caller().client()),
-                        head.status());
-            }
-            next.head(head, bodyLength);
-        }
     }
 }

@@ -1,26 +1,28 @@
 package io.neurocache.edge.cache.inspection;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.upstream.ForwardingCall;
 import io.neurocache.edge.client.ForwardingListener;
+import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the body of a response for an {@link Inspection}, and passes the response on with the
  * inspection's label. The label is a header, so the response is held back for as long as the
- * inspection asks for. The rest of the body is collected while it passes.
+ * inspection asks for. The rest of the body is collected while it passes. If the inspection wants a
+ * second render, the first one is dropped and the request is sent again.
  */
 final class ReadingCall extends ForwardingCall implements ForwardingListener {
     /** How long a body is collected after its headers have arrived. */
@@ -30,6 +32,7 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
     private final Inspection inspection;
     private final Semaphore memory;
     private final OriginListener next;
+    private final Function<OriginListener, OriginCall> send;
 
     private @Nullable Reading reading;
     private boolean isCanceled;
@@ -37,16 +40,16 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
     /**
      * How much of a body to collect.
      *
+     * @param body the empty body in which to collect it
      * @param holdBytes the size from which the response is passed on although it is incomplete
      * @param holdTime how long the response may be held back, which may be zero
      */
-    record Plan(int maxBytes, int holdBytes, Duration holdTime) {}
+    record Plan(Body body, int maxBytes, int holdBytes, Duration holdTime) {}
 
     /** A body that is being collected. */
     private static final class Reading {
         final Plan plan;
         final long bodyLength;
-        final ByteArrayOutputStream body = new ByteArrayOutputStream();
         final Future<?> deadline;
 
         /** The timer that releases the response, or null if it is not being held back. */
@@ -63,12 +66,23 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
      * Creates a call.
      *
      * @param memory limits the bodies that are being collected, with one permit per byte
+     * @param send sends the request, and reports the response to the given listener
      */
-    ReadingCall(EventLoop loop, Inspection inspection, Semaphore memory, OriginListener next) {
+    ReadingCall(
+            EventLoop loop,
+            Inspection inspection,
+            Semaphore memory,
+            OriginListener next,
+            Function<OriginListener, OriginCall> send) {
+        this.send = send;
         this.loop = loop;
         this.inspection = inspection;
         this.memory = memory;
         this.next = next;
+    }
+
+    void start() {
+        forwardTo(send.apply(this));
     }
 
     @Override
@@ -88,7 +102,7 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
                 return;
             }
         }
-        next.head(inspection.labeled(new byte[0]), bodyLength);
+        next.head(inspection.labeled(Body.kept(new byte[0])), bodyLength);
     }
 
     private Future<?> schedule(Runnable task, Duration delay) {
@@ -109,18 +123,19 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
 
     /** Copies from a buffer, and consumes the copied bytes if the response is being held back. */
     private void collect(Reading current, ByteBuf data) {
-        int bytes = Math.min(data.readableBytes(), current.plan.maxBytes - current.body.size());
-        if (!memory.tryAcquire(bytes)) {
+        Body body = current.plan.body;
+        int bytes = Math.min(data.readableBytes(), current.plan.maxBytes - body.size());
+        if (body.isKept() && !memory.tryAcquire(bytes)) {
             finish(/* isComplete= */ false);
             return;
         }
-        current.body.writeBytes(ByteBufUtil.getBytes(data, data.readerIndex(), bytes));
+        body.add(data, bytes);
         if (current.hold != null) {
             data.skipBytes(bytes);
         }
-        if (current.body.size() == current.plan.maxBytes) {
+        if (body.size() == current.plan.maxBytes) {
             finish(/* isComplete= */ false);
-        } else if (current.body.size() >= current.plan.holdBytes) {
+        } else if (body.size() >= current.plan.holdBytes) {
             release(current);
         }
     }
@@ -128,7 +143,12 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
     @Override
     public void end(Fields trailers) {
         finish(/* isComplete= */ true);
-        if (!isCanceled) {
+        if (isCanceled) {
+            return;
+        }
+        if (inspection.wantsSecondRender()) {
+            start();
+        } else {
             next.end(trailers);
         }
     }
@@ -150,8 +170,12 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
     private void finish(boolean isComplete) {
         Reading finished = stopReading();
         if (finished != null) {
-            inspection.read(finished.body.toByteArray(), isComplete);
-            release(finished);
+            inspection.read(finished.plan.body, isComplete);
+            if (inspection.wantsSecondRender()) {
+                Objects.requireNonNull(finished.hold).cancel(false);
+            } else {
+                release(finished);
+            }
         }
     }
 
@@ -161,8 +185,8 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
         }
         held.hold.cancel(false);
         held.hold = null;
-        byte[] start = held.body.toByteArray();
-        next.head(inspection.labeled(start), held.bodyLength);
+        byte[] start = held.plan.body.bytes();
+        next.head(inspection.labeled(held.plan.body), held.bodyLength);
         if (!isCanceled && start.length > 0) {
             next.data(Unpooled.wrappedBuffer(start));
         }
@@ -180,7 +204,7 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
         reading = null;
         if (stopped != null) {
             stopped.deadline.cancel(false);
-            memory.release(stopped.body.size());
+            memory.release(stopped.plan.body.isKept() ? stopped.plan.body.size() : 0);
         }
         return stopped;
     }

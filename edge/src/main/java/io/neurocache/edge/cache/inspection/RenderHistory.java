@@ -2,7 +2,9 @@ package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.cache.fill.HintTable;
+import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.http.rules.Label;
+import io.neurocache.edge.http.rules.Label.Difference;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.environment.SteadyClock;
 import java.time.Duration;
@@ -10,26 +12,35 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what visitors have got for each URL, and what went wrong with its latest renders.
+ * Remembers what visitors have got for each variant of a URL, and what went wrong with its latest
+ * renders.
  *
  * <p>One difference between two renders proves nothing, because the page may have been edited in
  * between. The node's answer is then merely {@linkplain Reason#UNCONFIRMED unconfirmed}, and the
- * next visitor's response decides. If it matches, the page has changed and is stored on the next
- * request. If it differs again, the page has a random value or the node gets a page of its own.
+ * next visitor's response decides:
  *
- * <p>Anything may be forgotten at any time. That costs a miss, but never lets a guest page be
- * stored without a comparison.
+ * <pre>
+ * The visitor gets           Verdict
+ * -------------------------  ---------------------------------------------------------
+ * the node's answer          The page has changed, and is stored on the next request.
+ * what the last visitor got  The node gets a page of its own.
+ * a third page               The page differs in every render.
+ * </pre>
+ *
+ * <p>Anything may be forgotten at any time. That costs a miss, but never lets a page be stored
+ * without a comparison.
  */
 final class RenderHistory {
-    /** How many differences in a row show that they are not caused by an edit. */
-    private static final int CONCLUSIVE = 2;
-
-    /** The start of the key under which a site's layout is remembered. */
-    private static final String LAYOUT = "layout ";
-
     private static final Duration KEPT = Duration.ofDays(30);
-    private static final int MAX_DOUBT_BYTES = 2 << 20;
-    private static final int DOUBT_BYTES = 200;
+
+    /**
+     * How long a page of the node's own stays out of the cache after a visitor last got another
+     * one. Without that, the first visitor who is treated like the node would confirm it for all.
+     */
+    private static final Duration REFUTED = Duration.ofHours(1);
+
+    private static final int MAX_DOUBT_BYTES = 6 << 20;
+    private static final int DOUBT_BYTES = 1 << 10;
 
     private final SteadyClock clock;
     private final ToLongFunction<String> hash;
@@ -40,38 +51,31 @@ final class RenderHistory {
      */
     private final HintTable references = new HintTable();
 
-    /** The URLs whose latest renders were defective or differed. Guarded by this. */
-    private final LruTable<Doubt> doubts = new LruTable<>(MAX_DOUBT_BYTES);
+    /** The facts that an inspection keeps about URLs. */
+    private final HintTable notes = new HintTable();
+
+    /** The variants whose latest renders were defective or differed. Guarded by this. */
+    private LruTable<Doubt> doubts = new LruTable<>(MAX_DOUBT_BYTES);
 
     /**
      * What was found in the body of one response.
      *
+     * @param text the text of a page that needs proof, or null
      * @param defect what is wrong with this render regardless of any other, or {@link Label#NONE}
      */
-    record Sample(Render render, RandomValues values, Label defect) {}
+    record Sample(Render render, @Nullable PageText text, Label defect) {}
 
-    /**
-     * A render that visitors have got.
-     *
-     * @param isFromReader whether one of the site's ordinary readers got it
-     */
-    private record Reference(Render render, boolean isFromReader) {}
-
-    /** The recent history of a URL that cannot be stored at the moment. */
+    /** The recent history of a variant that cannot be stored at the moment. */
     private static final class Doubt {
-        @Nullable Render last;
+        /** The node's answer, until a visitor's response has been compared with it. */
+        @Nullable Sample answer;
 
-        /** The variant for which the node got the last render, or null if a visitor got it. */
-        @Nullable String nodeVariant;
+        Label verdict = Label.NONE;
 
-        /** How many answers in a row have shown that the node gets something else. */
-        int disagreements;
+        /** An answer that only the node has got, and until when that counts. */
+        @Nullable Render refuted;
 
-        /** How many renders in a row have had other random values than the one before. */
-        int changes;
-
-        int[] values = {};
-        Label defect = Label.NONE;
+        long refutedUntilNanos;
     }
 
     /**
@@ -86,122 +90,163 @@ final class RenderHistory {
 
     /** Returns the last render that visitors got, or null if none is remembered. */
     @Nullable Render reference(String key) {
-        return stored(key) instanceof Reference reference ? reference.render : null;
+        return references.get(hash.applyAsLong(key), clock.nanoTime()) instanceof Render render
+                ? render
+                : null;
     }
 
-    /** Returns whether one of the site's ordinary readers has got a URL's {@link #reference}. */
-    boolean hasReader(String key) {
-        return stored(key) instanceof Reference reference && reference.isFromReader;
+    private void setReference(String key, Render render) {
+        references.put(hash.applyAsLong(key), render, clock.nanoTime() + KEPT.toNanos());
     }
 
-    /** Returns a page of the site that both a reader and the node have got, or null. */
-    Render.@Nullable Page layout(String site) {
-        return stored(LAYOUT + site) instanceof Render.Page page ? page : null;
+    /** Returns a fact about a URL, or an empty string if it is not remembered. */
+    String note(String name) {
+        return notes.get(hash.applyAsLong(name), clock.nanoTime()) instanceof String fact
+                ? fact
+                : "";
     }
 
-    /** Records the page that {@link #layout} returns, unless the site is under suspicion. */
-    synchronized void setLayout(String site, Render page) {
-        if (!Reason.UNCONFIRMED.equals(stored(LAYOUT + site))) {
-            references.put(
-                    hash.applyAsLong(LAYOUT + site), page, clock.nanoTime() + KEPT.toNanos());
+    /** Remembers a fact that many URLs have in common, or forgets it if it is empty. */
+    void setNote(String name, String fact) {
+        if (!fact.isEmpty() || !note(name).isEmpty()) {
+            notes.put(hash.applyAsLong(name), fact.intern(), clock.nanoTime() + KEPT.toNanos());
         }
+    }
+
+    /** Returns why a variant's latest renders are not stored, or {@link Label#NONE}. */
+    synchronized Label verdict(String key) {
+        Doubt doubt = doubts.get(key);
+        return doubt == null ? Label.NONE : doubt.verdict;
+    }
+
+    /** Returns whether no visitor's response has been compared with a rejected answer yet. */
+    synchronized boolean awaitsVisitor(String key) {
+        Doubt doubt = doubts.get(key);
+        return doubt != null && doubt.answer != null;
+    }
+
+    /** Returns whether visitors have lately kept getting another page than the given one. */
+    synchronized boolean isRefuted(String key, Render render) {
+        Doubt doubt = doubts.get(key);
+        return doubt != null && isRefuting(doubt) && render.matches(doubt.refuted);
+    }
+
+    private boolean isRefuting(Doubt doubt) {
+        return doubt.refuted != null && doubt.refutedUntilNanos - clock.nanoTime() > 0;
     }
 
     /**
-     * Records that the node got a different page than a reader did. The site then has no layout for
-     * a day, because a scanner that gets a bot filter's page could otherwise pass it off as one.
+     * Records the response to a visitor's request.
+     *
+     * @param referenceKey the key under which the response confirms the node's answers
      */
-    synchronized void suspect(String site) {
-        long expiryNanos = clock.nanoTime() + Duration.ofDays(1).toNanos();
-        references.put(hash.applyAsLong(LAYOUT + site), Reason.UNCONFIRMED, expiryNanos);
+    void visitorGot(String key, String referenceKey, Sample sample) {
+        // Finding the differences takes a while, so it is done without the lock.
+        Sample answer = pendingAnswer(key);
+        Difference difference =
+                answer != null
+                                && answer.text != null
+                                && sample.text != null
+                                && !answer.render.matches(sample.render)
+                        ? Differences.between(answer.text, sample.text)
+                        : Difference.UNKNOWN;
+        record(key, referenceKey, sample, difference);
     }
 
-    private @Nullable Object stored(String key) {
-        return references.get(hash.applyAsLong(key), clock.nanoTime());
-    }
-
-    /** Returns whether the latest render of a URL was defective or differed from the one before. */
-    synchronized boolean isInDoubt(String key) {
-        return doubts.get(key) != null;
-    }
-
-    /** Returns the defect of a URL's latest render, or {@link Label#NONE}. */
-    synchronized Label defect(String key) {
+    private synchronized @Nullable Sample pendingAnswer(String key) {
         Doubt doubt = doubts.get(key);
-        return doubt == null ? Label.NONE : doubt.defect;
+        return doubt == null ? null : doubt.answer;
     }
 
-    /** Records the response to a visitor's request, and whether that was an ordinary reader. */
-    synchronized void visitorGot(String key, Sample sample, boolean isReader) {
+    private synchronized void record(
+            String key, String referenceKey, Sample sample, Difference difference) {
         Doubt doubt = doubtAbout(key);
-        if (doubt.nodeVariant != null && doubt.last != null) {
-            boolean isConfirmed = doubt.last.matches(sample.render);
-            doubt.disagreements = isConfirmed ? 0 : doubt.disagreements + 1;
-            if (isConfirmed) {
-                // Visitors of other variants may replace the URL's reference before the next try.
-                setReference(doubt.nodeVariant, new Reference(sample.render, isReader));
+        if (sample.defect.equals(Label.NONE)) {
+            Render before = reference(referenceKey);
+            setReference(referenceKey, sample.render);
+            if (doubt.answer != null) {
+                doubt.verdict =
+                        compare(doubt, doubt.answer.render, sample, before).with(difference);
+            } else if (!stillHolds(doubt.verdict, sample.render, before)) {
+                doubt.verdict = Label.NONE;
             }
+            if (doubt.refuted != null && !doubt.refuted.matches(sample.render)) {
+                doubt.refutedUntilNanos = clock.nanoTime() + REFUTED.toNanos();
+            }
+        } else {
+            doubt.verdict = sample.defect;
         }
-        doubt.nodeVariant = null;
-        add(key, doubt, sample);
-        if (sample.defect.defect() != Reason.INCOMPLETE) {
-            setReference(key, new Reference(sample.render, isReader));
+        doubt.answer = null;
+        save(key, doubt);
+    }
+
+    private static Label compare(
+            Doubt doubt, Render answer, Sample sample, @Nullable Render before) {
+        if (answer.matches(sample.render) || before == null) {
+            return Label.NONE;
         }
+        if (sample.render.matches(before)) {
+            doubt.refuted = answer instanceof Exact ? answer : null;
+            return Label.of(Reason.UNLIKE_VISITORS);
+        }
+        return Label.of(sample.text == null ? Reason.UNLIKE_VISITORS : Reason.RANDOM_VALUE);
+    }
+
+    /**
+     * Returns whether two visitors' responses, the later of which has no defect, bear a verdict
+     * out.
+     */
+    private static boolean stillHolds(Label verdict, Render render, @Nullable Render before) {
+        return switch (verdict.defect()) {
+            case RANDOM_VALUE -> !render.matches(before);
+            case SET_COOKIE -> render instanceof Exact exact && exact.sharesCookieWith(before);
+            case UNLIKE_VISITORS -> true;
+            case null, default -> false;
+        };
     }
 
     /** Records that the answer to the node's own request may be stored. */
-    synchronized void accept(String key, Render render) {
+    synchronized void accept(String key, String referenceKey, Render render) {
         doubts.remove(key);
-        setReference(key, new Reference(render, hasReader(key)));
+        setReference(referenceKey, render);
     }
 
-    /**
-     * Records that the answer to the node's own request is not stored, and returns why.
-     *
-     * @param variant the key under which to remember a visitor's response that confirms the answer
-     */
-    synchronized Label reject(String key, String variant, Sample sample) {
+    /** Records that the answer to the node's own request is not stored, and returns why. */
+    synchronized Label reject(String key, Sample sample) {
         Doubt doubt = doubtAbout(key);
-        boolean isConclusive = doubt.disagreements++ >= CONCLUSIVE;
-        doubt.nodeVariant = variant;
-        add(key, doubt, sample);
-        if (!doubt.defect.equals(Label.NONE)) {
-            return doubt.defect;
+        if (!sample.defect.equals(Label.NONE)) {
+            doubt.verdict = sample.defect;
+            doubt.answer = null;
+            save(key, doubt);
+            return sample.defect;
         }
-        return Label.of(isConclusive ? Reason.UNLIKE_VISITORS : Reason.UNCONFIRMED);
+        if (isRefuting(doubt) && sample.render.matches(doubt.refuted)) {
+            doubt.verdict = Label.of(Reason.UNLIKE_VISITORS).with(doubt.verdict.difference());
+        }
+        doubt.answer = sample;
+        save(key, doubt);
+        Reason known = doubt.verdict.defect();
+        return known == Reason.RANDOM_VALUE || known == Reason.UNLIKE_VISITORS
+                ? doubt.verdict
+                : Label.of(Reason.UNCONFIRMED);
     }
 
     private Doubt doubtAbout(String key) {
         Doubt doubt = doubts.get(key);
-        if (doubt == null) {
-            doubt = new Doubt();
-            doubt.last = reference(key);
-        }
-        return doubt;
+        return doubt == null ? new Doubt() : doubt;
     }
 
-    private void add(String key, Doubt doubt, Sample sample) {
-        boolean hasChanged =
-                doubt.last != null
-                        && sample.render instanceof Render.Page page
-                        && page.hasOtherValuesThan(doubt.last);
-        doubt.changes = hasChanged ? Math.min(doubt.changes + 1, CONCLUSIVE) : 0;
-        doubt.disagreements = Math.min(doubt.disagreements, CONCLUSIVE);
-        doubt.defect =
-                doubt.changes == CONCLUSIVE && sample.defect.equals(Label.NONE)
-                        ? Label.ofRandomValue(sample.values.textBeforeNewValue(doubt.values))
-                        : sample.defect;
-        doubt.values = hasChanged ? sample.values.hashes() : new int[0];
-        doubt.last = sample.render;
-        if (hasChanged || doubt.disagreements > 0 || !doubt.defect.equals(Label.NONE)) {
-            doubts.put(
-                    key, doubt, DOUBT_BYTES + key.length() + Integer.BYTES * doubt.values.length);
-        } else {
+    private void save(String key, Doubt doubt) {
+        if (doubt.answer == null && doubt.verdict.equals(Label.NONE) && !isRefuting(doubt)) {
             doubts.remove(key);
+        } else {
+            PageText text = doubt.answer == null ? null : doubt.answer.text;
+            doubts.put(key, doubt, DOUBT_BYTES + (text == null ? 0 : text.length()));
         }
     }
 
-    private void setReference(String key, Reference reference) {
-        references.put(hash.applyAsLong(key), reference, clock.nanoTime() + KEPT.toNanos());
+    /** Drops all verdicts, because a change of the configuration may have removed their cause. */
+    synchronized void dropVerdicts() {
+        doubts = new LruTable<>(MAX_DOUBT_BYTES);
     }
 }

@@ -17,6 +17,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Label;
@@ -356,12 +357,13 @@ public record CacheRequest(
         if (hasFileOrigin() || stored.isUpload()) {
             return true;
         }
-        if (route != null
-                && route.passesTokenPages()
-                && Label.in(stored.fields()).equals(Label.GUEST_PAGE_WITH_TOKEN)) {
+        Fields fields = head.fields();
+        if (terms.isForeign()
+                && route != null
+                && Browsers.haveSentFromOwnPage(fields, key)
+                && !route.hasOwnPageGot(key, Label.in(stored.fields()).proof())) {
             return false;
         }
-        Fields fields = head.fields();
         return (terms.includesSignedIn() || !isSignedIn())
                 && (!Outlook.mayNotFit(terms, fields)
                         || Outlook.of(terms, head, stored.fields()).fits(fields));

@@ -35,6 +35,11 @@ public record AbsoluteUrl(String scheme, String authority, String target) {
         return new AbsoluteUrl(request.scheme(), request.authority(), request.target());
     }
 
+    /** Returns the public URL of a page's cache key, which may differ from what the origin gets. */
+    public static AbsoluteUrl ofKey(String key) {
+        return new AbsoluteUrl(CacheKey.scheme(key), CacheKey.authority(key), CacheKey.target(key));
+    }
+
     /** Returns whether a response's status tells the client to follow its Location header. */
     public static boolean isRedirect(ResponseHead response) {
         return REDIRECTS.contains(response.status());

@@ -15,7 +15,7 @@ import java.util.Set;
  *
  * <p>A <i>guest page</i> is an HTML page with status 200 that works without its visitor's session.
  * It gets the route's lifetime whatever its Cache-Control header says, and is stored without its
- * session. Like any other guess, it is stored only from the node's own request, and is served only
+ * cookies. Like any other guess, it is stored only from the node's own request, and is served only
  * to anonymous visitors.
  *
  * <p>Only the body shows whether a page needs its session, so a page is a guest page only if it has
@@ -50,11 +50,7 @@ public final class GuestPages {
     }
 
     static boolean isGuestPage(Fields response, StorePolicy policy) {
-        if (!policy.sharesGuestPages()) {
-            return false;
-        }
-        Label label = Label.in(response);
-        return label.equals(Label.GUEST_PAGE) || label.equals(Label.GUEST_PAGE_WITH_TOKEN);
+        return policy.sharesGuestPages() && Label.in(response).is(Label.GUEST_PAGE);
     }
 
     /**
@@ -87,15 +83,25 @@ public final class GuestPages {
     }
 
     /**
-     * Returns a guest page's headers without the cookies that are not stored, and any other headers
-     * unchanged. A cookie that is part of the key stays, because it selects the visitor's variant.
+     * Returns a guest page's headers without the cookies that can be dropped, and any other headers
+     * unchanged. A cookie that selects another variant stays, and so keeps the page from being
+     * stored. That does not apply to a language that a guest gets for the first time.
      */
-    static Fields withoutSession(Fields response, StorePolicy policy) {
+    static Fields withoutSession(Fields request, Fields response, StorePolicy policy) {
         if (!isGuestPage(response, policy)) {
             return response;
         }
-        List<Glob> keyed = policy.keyFields().cookies();
-        return response.without(line ->
-                line.isNamed("Set-Cookie") && !Glob.anyMatches(keyed, Cookies.name(line.value())));
+        List<String> sent = Tokens.cookies(request);
+        return response.without(line -> {
+            if (!line.isNamed("Set-Cookie")) {
+                return false;
+            }
+            String pair = Cookies.pairOf(line.value());
+            String name = Cookies.name(pair);
+            return !Glob.anyMatches(policy.keyFields().cookies(), name)
+                    || sent.contains(pair)
+                    || (KeyFields.isLanguage(pair)
+                            && sent.stream().map(Cookies::name).noneMatch(name::equals));
+        });
     }
 }

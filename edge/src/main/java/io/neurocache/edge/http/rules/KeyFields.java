@@ -93,10 +93,13 @@ public record KeyFields(List<String> names, List<Glob> cookies, boolean sharesBy
 
     /** Returns whether a response sets nothing but language codes in language cookies. */
     static boolean setsOnlyLanguage(Fields response) {
-        return Cookies.setBy(response).stream()
-                .allMatch(pair ->
-                        Glob.anyMatches(ALL_LANGUAGE_COOKIES, Cookies.name(pair))
-                                && LANGUAGE_PAIR.matcher(pair).matches());
+        return Cookies.setBy(response).stream().allMatch(KeyFields::isLanguage);
+    }
+
+    /** Returns whether a {@code name=value} pair is a language cookie with a language code. */
+    public static boolean isLanguage(String pair) {
+        return Glob.anyMatches(ALL_LANGUAGE_COOKIES, Cookies.name(pair))
+                && LANGUAGE_PAIR.matcher(pair).matches();
     }
 
     /**

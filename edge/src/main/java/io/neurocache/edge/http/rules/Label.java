@@ -2,8 +2,10 @@ package io.neurocache.edge.http.rules;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * body first, and labels the response with the result. The label travels and is stored with the
  * response, so that peers and revalidations come to the same decision.
  *
- * @param value the value of the header, which is empty if there is nothing to report
+ * @param value the value of the header, which is empty if there is nothing to report. It is a word,
+ *     which may be followed by parameters.
  */
 public record Label(String value) {
     /** The name of the header. */
@@ -23,13 +26,14 @@ public record Label(String value) {
     /** The label of a response that the usual rules decide about. */
     public static final Label NONE = new Label("");
 
+    /** Means the same as {@link #NONE}, but can have parameters. */
+    public static final Label READ = new Label("read");
+
     /** The label of one of the {@link GuestPages}. */
-    public static final Label GUEST_PAGE = new Label("guest-page");
+    public static final Label GUEST_PAGE = new Label("guest");
 
-    /** The label of a guest page that has a CSRF token, and is stored without its cookie. */
-    public static final Label GUEST_PAGE_WITH_TOKEN = new Label("guest-page-with-token");
-
-    private static final String AFTER = "; after=\"";
+    /** The label of an image that only other sites' pages or apps have confirmed. */
+    public static final Label FOREIGN_IMAGE = new Label("foreign");
 
     private static final Set<Reason> DEFECTS =
             EnumSet.of(
@@ -39,8 +43,30 @@ public record Label(String value) {
                     Reason.UNLIKE_VISITORS,
                     Reason.RANDOM_VALUE,
                     Reason.FORM,
-                    Reason.CSRF_TOKEN,
+                    Reason.SET_COOKIE,
+                    Reason.QUERY,
                     Reason.REDIRECT_LOOP);
+
+    /**
+     * Where two renders of a page differ.
+     *
+     * @param textsBefore the words before each differing value, in the order of the page. They have
+     *     no punctuation other than hyphens and underscores.
+     * @param canBeIgnored whether the renders would match with these texts in {@code ignore-random}
+     */
+    public record Difference(List<String> textsBefore, boolean canBeIgnored) {
+        /** The value for a response about which nothing more is known. */
+        public static final Difference UNKNOWN = new Difference(List.of(), false);
+
+        public Difference {
+            textsBefore = List.copyOf(textsBefore);
+        }
+
+        /** Returns the words before the first difference, or an empty string. */
+        public String first() {
+            return textsBefore.isEmpty() ? "" : textsBefore.getFirst();
+        }
+    }
 
     /** Returns the label in a response's headers, or {@link #NONE}. */
     public static Label in(Fields response) {
@@ -53,32 +79,63 @@ public record Label(String value) {
         return new Label(defect.detail());
     }
 
-    /**
-     * Returns the label of a page with a random value that changes with every render.
-     *
-     * @param textBefore the words that precede the value, without any quotes or backslashes
-     */
-    public static Label ofRandomValue(String textBefore) {
-        return new Label(Reason.RANDOM_VALUE.detail() + AFTER + textBefore + '"');
+    /** Returns whether both labels are the same apart from their parameters. */
+    public boolean is(Label other) {
+        return word().equals(other.word());
+    }
+
+    private String word() {
+        return value.substring(0, Tokens.indexOf(value, ';', 0, value.length()));
     }
 
     /** Returns why the response must not be stored, or null if this label allows storing it. */
     public @Nullable Reason defect() {
-        if (value.isEmpty()) {
-            return null;
-        }
+        String word = word();
         for (Reason defect : DEFECTS) {
-            if (value.startsWith(defect.detail())) {
+            if (word.equals(defect.detail())) {
                 return defect;
             }
         }
         return null;
     }
 
-    /** Returns the words that precede a page's random value, or an empty string. */
-    public String textBefore() {
-        int start = value.indexOf(AFTER);
-        return start < 0 ? "" : value.substring(start + AFTER.length()).replace("\"", "");
+    /** Adds the fingerprint with which the next refresh is compared. It must have no quotes. */
+    public Label withProof(String fingerprint) {
+        return with("proof", fingerprint);
+    }
+
+    /** Returns the fingerprint of a confirmed response, or an empty string. */
+    public String proof() {
+        return parameter("proof");
+    }
+
+    /** Adds where the page's renders differ. */
+    public Label with(Difference difference) {
+        return with(
+                difference.canBeIgnored ? "values-after" : "after",
+                String.join(",", difference.textsBefore));
+    }
+
+    /** Returns where the page's renders differ, or {@link Difference#UNKNOWN}. */
+    public Difference difference() {
+        String values = parameter("values-after");
+        return new Difference(Tokens.list(values + parameter("after")), !values.isEmpty());
+    }
+
+    private Label with(String name, String text) {
+        return text.isEmpty()
+                ? this
+                : new Label(
+                        (value.isEmpty() ? READ : this).value + "; " + name + "=\"" + text + '"');
+    }
+
+    private String parameter(String name) {
+        String opening = "; " + name + "=\"";
+        int at = value.indexOf(opening);
+        int start = at + opening.length();
+        return at < 0
+                ? ""
+                : value.substring(start, Tokens.indexOf(value, '"', start, value.length()));
     }
 
     /**
@@ -94,6 +151,19 @@ public record Label(String value) {
     boolean isInDoubt() {
         Reason defect = defect();
         return defect == Reason.INCOMPLETE || defect == Reason.UNMARKED || lacksConfirmation();
+    }
+
+    /**
+     * Returns whether the response is a whole page that cannot take the place of the given copy,
+     * which must therefore no longer be served.
+     */
+    public boolean retires(Fields copy) {
+        Reason defect = defect();
+        return defect != null
+                && defect != Reason.INCOMPLETE
+                && defect != Reason.UNMARKED
+                && MediaTypes.isHtml(copy)
+                && !in(copy).proof().isEmpty();
     }
 
     /** Returns a response head that has this label and no other. */

@@ -132,7 +132,8 @@ public final class SharingRules {
         boolean isForEveryone = isFile(target, storable) || (isPromised && directives.isPublic());
         return new SharingTerms(
                 hasLifetime ? Sender.ANONYMOUS : Sender.NODE,
-                isForEveryone && StatusCodes.isSuccess(head.status()));
+                isForEveryone && StatusCodes.isSuccess(head.status()),
+                !hasLifetime && Label.in(head.fields()).is(Label.FOREIGN_IMAGE));
     }
 
     /**

@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param storedFrom the least trusted sender whose response may be stored
  * @param includesSignedIn whether signed-in visitors may get the stored response
+ * @param isForeign whether the response is an image that the site's own pages have not confirmed
  */
-public record SharingTerms(Sender storedFrom, boolean includesSignedIn) {
+public record SharingTerms(Sender storedFrom, boolean includesSignedIn, boolean isForeign) {
     /** The terms of an upload, or of a stated lifetime under {@code sharing: as-stated}. */
     public static final SharingTerms UNRESTRICTED = new SharingTerms(Sender.SIGNED_IN, true);
 
@@ -23,7 +24,14 @@ public record SharingTerms(Sender storedFrom, boolean includesSignedIn) {
                     new SharingTerms(Sender.NODE, true),
                     new SharingTerms(Sender.ANONYMOUS, false),
                     new SharingTerms(Sender.ANONYMOUS, true),
-                    UNRESTRICTED);
+                    UNRESTRICTED,
+                    new SharingTerms(Sender.NODE, false, true),
+                    new SharingTerms(Sender.NODE, true, true));
+
+    /** Creates terms that do not depend on the page from which a request comes. */
+    public SharingTerms(Sender storedFrom, boolean includesSignedIn) {
+        this(storedFrom, includesSignedIn, /* isForeign= */ false);
+    }
 
     /**
      * Returns the terms that have the given {@link #code}, or the strictest terms if the code is
@@ -58,6 +66,6 @@ public record SharingTerms(Sender storedFrom, boolean includesSignedIn) {
 
     /** Returns the same terms for a response that only the node's own request may store. */
     public SharingTerms fromNodeOnly() {
-        return new SharingTerms(Sender.NODE, includesSignedIn);
+        return new SharingTerms(Sender.NODE, includesSignedIn, isForeign);
     }
 }

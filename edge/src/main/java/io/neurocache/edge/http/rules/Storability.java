@@ -126,18 +126,16 @@ public final class Storability {
         INCOMPLETE("incomplete", ""),
         /** The node's own request got a page that lacks the marks of the site's application. */
         UNMARKED("unmarked", ""),
-        /** The node has not yet seen an ordinary visitor get such a response. */
+        /** The node has not yet seen a browser get such a response. */
         UNCONFIRMED("unconfirmed", ""),
         /** The node's own requests keep getting something other than what visitors get. */
         UNLIKE_VISITORS("unlike-visitors", ""),
-        /**
-         * The page would be one of the {@link GuestPages}, but has a value that may be a session.
-         */
+        /** The page has no lifetime, and differs in every render. */
         RANDOM_VALUE("random-value", ""),
-        /** The page would be one of the {@link GuestPages}, but may need its visitor's session. */
+        /** The page has no lifetime, sets a cookie, and has a form that may need that cookie. */
         FORM("form", ""),
-        /** The page has a CSRF token, and the site has rejected writes from such cached pages. */
-        CSRF_TOKEN("csrf-token", ""),
+        /** The page would be one of the {@link GuestPages}, but its query may do something. */
+        QUERY("query", ""),
         /** The response redirects to a URL that has the same cache key. */
         REDIRECT_LOOP("redirect-loop", ""),
         /** The response exceeds the maximum object size. */
@@ -249,7 +247,7 @@ public final class Storability {
         if (defect != null) {
             return new DoNotStore(defect);
         }
-        Fields sent = GuestPages.withoutSession(received.fields(), policy);
+        Fields sent = GuestPages.withoutSession(request.fields(), received.fields(), policy);
         if (GuestPages.isSharedByFirstLanguage(request.target(), received, policy)) {
             sent = CompressionRules.withVary(sent, FirstLanguage.NAME);
         }

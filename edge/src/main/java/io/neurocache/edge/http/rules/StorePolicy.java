@@ -85,7 +85,7 @@ public record StorePolicy(
 
     /** Returns how to handle the cookies of the response with these headers. */
     SetCookie setCookieFor(Fields response) {
-        return GuestPages.isGuestPage(response, this) ? SetCookie.STORE_LANGUAGE : setCookie;
+        return GuestPages.isGuestPage(response, this) ? SetCookie.REFUSE : setCookie;
     }
 
     /** Returns whether {@link #ttlSeconds()} is the default lifetime for the given response. */

@@ -217,6 +217,26 @@ public record VaryKey(List<String> names, List<String> values, boolean allowsAny
         return names.stream().anyMatch(name -> FieldKind.KEYED.includes(name) && needs(name));
     }
 
+    /**
+     * Returns a text that is the same for the requests that select the same content, in whatever
+     * encoding.
+     *
+     * @param varied the {@link #nominated} names
+     */
+    public static String identify(List<String> varied, Fields request) {
+        Set<String> names = new TreeSet<>(varied);
+        names.addAll(KeyedFields.names(request));
+        names.remove(ACCEPT_ENCODING);
+        var text = new StringBuilder();
+        for (String name : names) {
+            String value = valuesOf(List.of(name), request).getFirst();
+            if (!value.equals(ABSENT)) {
+                text.append('\n').append(name).append(':').append(value);
+            }
+        }
+        return text.toString();
+    }
+
     /** Returns the request's normalized value for each of the given headers. */
     static List<String> valuesOf(List<String> names, Fields request) {
         List<String> values = new ArrayList<>(names.size());

@@ -93,6 +93,11 @@ public record CookieFilter(
         };
     }
 
+    /** Returns whether the operator has listed the cookies that matter, and this one is not. */
+    public boolean isDeclaredHarmless(String name) {
+        return others == Others.NONE && !isNamed(name);
+    }
+
     /** Returns whether a cookie's name alone does not show whether it is likely to be a login. */
     boolean isUnknown(String name) {
         return !isNamed(name) && !isHarmless(name) && !LIKE_SESSION.matchesLoosely(name);

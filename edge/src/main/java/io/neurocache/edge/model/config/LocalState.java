@@ -1,6 +1,6 @@
 package io.neurocache.edge.model.config;
 
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -9,12 +9,14 @@ import java.util.function.ToIntFunction;
  *
  * @param series a thread-safe function that maps a route name to the index of its traffic counters
  * @param cookies the cookies that each site has been seen to set
- * @param passesTokenPages tells whether a site's pages with a CSRF token currently pass through. It
- *     is thread-safe and does not block.
+ * @param hasOwnPageGot implements {@link Route#hasOwnPageGot}. It is thread-safe and does not
+ *     block.
  */
 public record LocalState(
-        ToIntFunction<String> series, LearnedCookies cookies, Predicate<String> passesTokenPages) {
+        ToIntFunction<String> series,
+        LearnedCookies cookies,
+        BiPredicate<String, String> hasOwnPageGot) {
 
     /** The default for routes that have been parsed but are not yet in use on a node. */
-    static final LocalState NONE = new LocalState(_ -> 0, new LearnedCookies(), _ -> false);
+    static final LocalState NONE = new LocalState(_ -> 0, new LearnedCookies(), (_, _) -> false);
 }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,7 @@ public final class Route {
     private final FieldChanges requestFields;
     private final CookieFilter cookieFilter;
     private final Predicate<String> isSetByOrigin;
-    private final Predicate<String> passesTokenPages;
+    private final BiPredicate<String, String> hasOwnPageGot;
     private final Combination rules;
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
@@ -181,7 +182,7 @@ public final class Route {
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();
         isSetByOrigin = cookie -> local.cookies().mayHaveSet(site, cookie);
-        passesTokenPages = local.passesTokenPages();
+        hasOwnPageGot = local.hasOwnPageGot();
         personalVariables =
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
@@ -786,11 +787,13 @@ public final class Route {
     }
 
     /**
-     * Returns whether guest pages with a CSRF token currently pass through, because the application
-     * has rejected the writes of guests who got such pages without their cookies.
+     * Returns whether one of the site's own pages has got the same image from the origin as a copy
+     * holds that only others had confirmed.
+     *
+     * @param proof the proof in the copy's label
      */
-    public boolean passesTokenPages() {
-        return storePolicy.sharesGuestPages() && passesTokenPages.test(site);
+    public boolean hasOwnPageGot(String key, String proof) {
+        return hasOwnPageGot.test(key, proof);
     }
 
     public CookieFilter cookieFilter() {

@@ -272,8 +272,8 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /**
-     * The actions of the forms that work without a session. Under {@code sharing: guest-pages},
-     * such a form does not keep its page out of the cache.
+     * The actions of the forms that work without a session. Such a form does not keep its page out
+     * of the cache.
      */
     public static final RouteKey<List<Glob>> IGNORE_FORMS =
             list("ignore-forms", 64, Glob::of)
@@ -282,8 +282,8 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /**
-     * The texts that precede harmless random values. Under {@code sharing: guest-pages}, such a
-     * value does not keep its page out of the cache.
+     * The texts that precede harmless random values. Such a value may differ between two renders of
+     * a page that is shared.
      */
     public static final RouteKey<List<PrecedingText>> IGNORE_RANDOM =
             list("ignore-random", 16, PrecedingText::parse)

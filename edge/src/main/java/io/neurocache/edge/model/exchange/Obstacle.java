@@ -50,10 +50,10 @@ public record Obstacle(Kind kind, String name) {
         NO_LIFETIME,
         /** The page has a form that may need its visitor's session. */
         FORM,
-        /** The page has a random value after the named words. */
+        /** The page differs in every render, first after the named words. */
         RANDOM_VALUE,
-        /** The page has a CSRF token, and such pages pass through for a while. */
-        CSRF_TOKEN,
+        /** The page's URL has a query that may do something. */
+        QUERY,
         /** The page has been cut off. */
         INCOMPLETE,
         /** The node's own request got nothing that could be stored. */
@@ -146,8 +146,9 @@ public record Obstacle(Kind kind, String name) {
             case NOT_REUSABLE -> neverFresh(response);
             case ONE_REQUEST -> ofOneRequest(route, response);
             case FORM -> new Obstacle(Kind.FORM, "");
-            case RANDOM_VALUE -> new Obstacle(Kind.RANDOM_VALUE, Label.in(response).textBefore());
-            case CSRF_TOKEN -> new Obstacle(Kind.CSRF_TOKEN, "");
+            case RANDOM_VALUE ->
+                    new Obstacle(Kind.RANDOM_VALUE, Label.in(response).difference().first());
+            case QUERY -> new Obstacle(Kind.QUERY, "");
             case INCOMPLETE -> new Obstacle(Kind.INCOMPLETE, "");
             case NODE_REFUSED, UNMARKED, UNLIKE_VISITORS -> new Obstacle(Kind.NODE_REFUSED, "");
             case OBSERVED -> new Obstacle(Kind.OBSERVED, "");

@@ -3,10 +3,10 @@ package io.neurocache.edge.model.insight;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Label;
+import io.neurocache.edge.http.rules.Label.Difference;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,18 +15,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what an operator should know about the pages that the node has read: which ones it does
- * not store although they look cacheable, and where forms defeat {@code sharing: guest-pages}.
- *
- * <p>The node cannot see the writes that a script file sends. If the application rejects such
- * writes from guests who got a cached page with a CSRF token, this class makes the site's pages
- * with a token {@linkplain #passesTokenPages pass through} for a while.
+ * not store although they look cacheable, and what keeps nearly all of a site's pages out of the
+ * cache.
  *
  * <p>A site takes at most about 200 KB, for the pages that this node has most recently read. This
  * class is thread-safe.
@@ -36,43 +33,21 @@ public final class PageProblems {
     public static final String ESSENTIAL = "'essential'";
 
     private static final long KEPT_NANOS = Duration.ofHours(1).toNanos();
-
-    /** How long a rejected write counts as evidence. A quiet site has few writes in a day. */
-    private static final long EVIDENCE_NANOS = Duration.ofDays(1).toNanos();
-
     private static final int MAX_URL_CHARS = 300;
     private static final int MAX_PAGES = 256;
-    private static final int MAX_ACTIONS = 4;
+    private static final int MAX_NAMES = 4;
+
+    /** The most texts in one command, which leaves room for others in {@code ignore-random}. */
+    private static final int MAX_TEXTS = 12;
 
     /** A site with fewer known pages may have shown nothing but its login and contact forms. */
     private static final int MIN_PAGES = 5;
 
-    /** Visitors may choose a path, so it is reported only if it is harmless in a command. */
-    private static final Pattern PLAIN_PATH = Pattern.compile("/[\\w/.~%-]{0,99}");
+    /** Visitors may choose a name, so it is reported only if it is harmless in a command. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[/\\w][\\w/.~%-]{0,99}");
 
     private final LongSupplier nanoTime;
     private final Map<String, Site> sites = new HashMap<>();
-
-    /** When each site's pages with a CSRF token began to pass through. Hits read this map. */
-    private final Map<String, Long> passingSinceNanos = new ConcurrentHashMap<>();
-
-    /** What a page gives its guest to start a session. */
-    public enum Session {
-        NONE,
-        COOKIE,
-        /** The page sets a cookie and has a CSRF token, which probably depends on that cookie. */
-        COOKIE_AND_TOKEN
-    }
-
-    /**
-     * A write that a guest has sent without a session.
-     *
-     * @param referrer the path and query of the page that sent the write, or an empty string if the
-     *     request does not name it
-     * @param isFromBrowser whether the request has the headers that only browsers send
-     * @param client identifies the address from which the write came
-     */
-    public record Write(String referrer, boolean isFromBrowser, Object client) {}
 
     /** A problem with the pages of a site. */
     public sealed interface Problem {}
@@ -81,55 +56,36 @@ public final class PageProblems {
      * A response looks cacheable, but its body or its target keeps it out of the cache.
      *
      * @param url the most recently affected URL, without any secrets
-     * @param textBefore the {@linkplain Label#textBefore words before} a random value
+     * @param difference where that page's renders differ, followed by the places in other pages
+     * @param hasForms whether many of the site's pages also have forms that a setting can exempt
      */
-    public record Unfit(String site, String url, Reason reason, String textBefore)
+    public record Unfit(
+            String site, String url, Reason reason, Difference difference, boolean hasForms)
             implements Problem {}
 
-    /** Pages with a CSRF token pass through, after writes that got the given status. */
-    public record TokenPagesPass(String site, int status) implements Problem {}
-
     /**
-     * The application has rejected a write from a page that guests get without its cookie.
+     * At least four of five pages have a form, a query, or a cookie that is the same for everyone.
      *
-     * @param page the path of that page, a pattern for several such pages, or an empty string if it
-     *     cannot be named
+     * @param reason {@link Reason#FORM}, {@link Reason#QUERY} or {@link Reason#SET_COOKIE}
+     * @param names the actions or the parameters that most of those pages share. They may include
+     *     {@link #ESSENTIAL}, and an empty string for one that cannot be named.
      */
-    public record WriteRejected(String site, String page, int status) implements Problem {}
+    public record Everywhere(String site, Reason reason, List<String> names) implements Problem {}
 
-    /**
-     * At least four of five pages have a form.
-     *
-     * @param actions the actions that most of those pages share. They may include {@link
-     *     #ESSENTIAL}, and an empty string for an action that cannot be named.
-     * @param hasToken whether most of those pages set a cookie and have a CSRF token
-     */
-    public record FormsEverywhere(String site, List<String> actions, boolean hasToken)
-            implements Problem {}
-
-    /** What the node found when it last read a page. */
-    private record Page(int pathHash, List<String> actions, Session session) {
-        boolean losesCookie() {
-            return actions.isEmpty() && session != Session.NONE;
-        }
-
-        boolean hasToken() {
-            return session == Session.COOKIE_AND_TOKEN;
+    /** What kept a page out of the cache when the node last read it, if anything. */
+    private record Page(@Nullable Reason obstacle, List<String> names) {
+        boolean hasExemptibleForm() {
+            return obstacle == Reason.FORM && !names.contains(ESSENTIAL);
         }
     }
 
     /** An unfit response with its cache key and the monotonic time at which it arrived. */
-    private record Rejection(Unfit problem, String key, long nanos) {}
+    private record Rejection(String key, Difference difference, long nanos) {}
 
     /** The recent pages of a site by the hash of their target, and its latest problems. */
     private static final class Site {
         final SequencedMap<Integer, Page> pages = new LinkedHashMap<>();
-        @Nullable WriteRejected rejected;
-        long rejectedNanos;
         final Map<Reason, Rejection> unfit = new EnumMap<>(Reason.class);
-
-        /** For the last two guests whose writes from a page with a token failed, when they did. */
-        final SequencedMap<Object, Long> failedGuests = new LinkedHashMap<>();
     }
 
     /** Creates an empty list that reads a monotonic time, in nanoseconds, from the given source. */
@@ -138,39 +94,57 @@ public final class PageProblems {
     }
 
     /**
-     * Records that the node has read a page.
+     * Records that a browser has opened a page.
      *
      * @param target the page's path and query
-     * @param actions the paths to which the forms are sent that keep the page out of the cache
+     * @param obstacle one of the reasons of {@link Everywhere}, or null
+     * @param names the paths to which the page's forms are sent, or the names in its query
      */
     public synchronized void pageRead(
-            String site, String target, List<String> actions, Session session) {
+            String site, String target, @Nullable Reason obstacle, List<String> names) {
         var pages = sites.computeIfAbsent(site, _ -> new Site()).pages;
         List<String> kept =
-                actions.stream()
-                        .map(action -> action.equals(ESSENTIAL) ? action : plain(action))
-                        .distinct()
-                        .limit(MAX_ACTIONS)
-                        .toList();
-        pages.putLast(target.hashCode(), new Page(pathOf(target).hashCode(), kept, session));
+                names.contains(ESSENTIAL) && obstacle == Reason.FORM
+                        ? List.of(ESSENTIAL)
+                        : names.stream()
+                                .map(PageProblems::plain)
+                                .distinct()
+                                .limit(MAX_NAMES)
+                                .toList();
+        pages.putLast(target.hashCode(), new Page(obstacle, kept));
         if (pages.size() > MAX_PAGES) {
             pages.pollFirstEntry();
         }
     }
 
+    private static String plain(String name) {
+        return PLAIN_NAME.matcher(name).matches() && !UrlText.mayContainToken(name) ? name : "";
+    }
+
     /** Records that the response for a cache key is not stored because of the given defect. */
     public synchronized void rejected(String site, String key, Label defect) {
-        String url = UrlText.withoutTokens(CacheKey.unconditional(key));
-        Reason reason = Objects.requireNonNull(defect.defect());
-        var problem =
-                new Unfit(
-                        site,
-                        url.substring(0, Math.min(url.length(), MAX_URL_CHARS)),
-                        reason,
-                        defect.textBefore());
+        var rejection = new Rejection(key, defect.difference(), nanoTime.getAsLong());
         sites.computeIfAbsent(site, _ -> new Site())
                 .unfit
-                .put(reason, new Rejection(problem, key, nanoTime.getAsLong()));
+                .merge(Objects.requireNonNull(defect.defect()), rejection, this::combined);
+    }
+
+    /** One command should accept the values of all pages, and no page should hide that command. */
+    private Rejection combined(Rejection earlier, Rejection later) {
+        if (!earlier.difference.canBeIgnored() || !isRecent(earlier)) {
+            return later;
+        }
+        if (!later.difference.canBeIgnored()) {
+            return earlier.key.equals(later.key) ? later : earlier;
+        }
+        List<String> texts =
+                Stream.of(later, earlier)
+                        .flatMap(each -> each.difference.textsBefore().stream())
+                        .distinct()
+                        .limit(MAX_TEXTS)
+                        .toList();
+        return new Rejection(
+                later.key, new Difference(texts, /* canBeIgnored= */ true), later.nanos);
     }
 
     /** Withdraws the problems that were last seen for a cache key, because it is stored again. */
@@ -181,126 +155,64 @@ public final class PageProblems {
         }
     }
 
-    /**
-     * Records that the application has rejected a write without a session. Spam bots cause that all
-     * the time, so it is a problem only if the cache may have withheld the session.
-     */
-    public synchronized void writeRejected(String site, Write write, int status) {
-        Site known = sites.get(site);
-        if (known == null) {
-            return;
-        }
-        String path = pathOf(write.referrer);
-        List<Page> named = pagesAt(known, write.referrer);
-        // Under a strict referrer policy, the Referer is missing or names only the site.
-        boolean isVague = write.referrer.isEmpty() || write.referrer.equals("/");
-        if (isVague && write.isFromBrowser && named.stream().noneMatch(Page::losesCookie)) {
-            named = List.copyOf(known.pages.values());
-            path = "";
-        }
-        List<Page> suspects = named.stream().filter(Page::losesCookie).toList();
-        // Pages that pass through keep their cookies, so the cache is not to blame for them.
-        if (suspects.isEmpty()
-                || (passesTokenPages(site) && suspects.stream().allMatch(Page::hasToken))) {
-            return;
-        }
-        long now = nanoTime.getAsLong();
-        String earlier = known.rejected == null ? "" : known.rejected.page;
-        known.rejected = new WriteRejected(site, widened(earlier, plain(path)), status);
-        known.rejectedNanos = now;
-        if (suspects.stream().anyMatch(Page::hasToken)) {
-            known.failedGuests.putLast(write.client, now);
-            known.failedGuests.values().removeIf(nanos -> now - nanos >= EVIDENCE_NANOS);
-            if (known.failedGuests.size() > 2) {
-                known.failedGuests.pollFirstEntry();
-            }
-            if (known.failedGuests.size() == 2) {
-                passingSinceNanos.put(site, now);
-            }
-        }
+    private boolean isRecent(Rejection rejection) {
+        return nanoTime.getAsLong() - rejection.nanos < KEPT_NANOS;
     }
 
-    /** The referrer may have campaign parameters that the stored page lacks. */
-    private static List<Page> pagesAt(Site site, String referrer) {
-        Page exact = site.pages.get(referrer.hashCode());
-        int pathHash = pathOf(referrer).hashCode();
-        return exact != null
-                ? List.of(exact)
-                : site.pages.values().stream().filter(page -> page.pathHash == pathHash).toList();
-    }
-
-    /**
-     * Returns whether a site's pages that set a cookie and have a CSRF token must pass through.
-     * That lasts for an hour after guests at two addresses have had writes from such pages
-     * rejected. This method takes no lock.
-     */
-    public boolean passesTokenPages(String site) {
-        Long since = passingSinceNanos.get(site);
-        return since != null && isRecent(since);
-    }
-
-    private boolean isRecent(long nanos) {
-        return nanoTime.getAsLong() - nanos < KEPT_NANOS;
-    }
-
-    /**
-     * Returns a pattern for the folder if two different pages in it have failed, or else the page.
-     */
-    private static String widened(String earlier, String page) {
-        String folder = page.substring(0, page.lastIndexOf('/', page.length() - 2) + 1);
-        boolean isSibling =
-                folder.length() > 1 && earlier.startsWith(folder) && !earlier.equals(page);
-        return isSibling ? folder + "**" : page;
-    }
-
-    private static String pathOf(String target) {
-        return target.split("\\?", 2)[0];
-    }
-
-    private static String plain(String path) {
-        return PLAIN_PATH.matcher(path).matches() && !UrlText.mayContainToken(path) ? path : "";
-    }
-
-    /** Returns the current problems. A rejected write or response is reported for an hour. */
+    /** Returns the current problems. A rejected response is reported for an hour. */
     public synchronized List<Problem> current() {
         List<Problem> problems = new ArrayList<>();
         sites.forEach((name, site) -> {
-            if (site.rejected != null && isRecent(site.rejectedNanos)) {
-                problems.add(
-                        passesTokenPages(name)
-                                ? new TokenPagesPass(name, site.rejected.status)
-                                : site.rejected);
-            }
-            site.unfit.values().stream()
-                    .filter(rejection -> isRecent(rejection.nanos))
-                    .forEach(rejection -> problems.add(rejection.problem));
-            FormsEverywhere forms = formsEverywhere(name);
-            if (forms != null) {
-                problems.add(forms);
+            long withForms = site.pages.values().stream().filter(Page::hasExemptibleForm).count();
+            boolean hasForms = withForms > 0 && 4 * withForms >= site.pages.size();
+            site.unfit.forEach((reason, rejection) -> {
+                if (isRecent(rejection)) {
+                    problems.add(
+                            new Unfit(
+                                    name,
+                                    urlOf(rejection.key),
+                                    reason,
+                                    rejection.difference,
+                                    hasForms));
+                }
+            });
+            Everywhere everywhere = everywhere(name);
+            if (everywhere != null) {
+                problems.add(everywhere);
             }
         });
         return problems;
     }
 
-    /** Returns the forms of a site if nearly all of its pages have one, and otherwise null. */
-    public synchronized @Nullable FormsEverywhere formsEverywhere(String site) {
+    private static String urlOf(String key) {
+        String url = UrlText.withoutTokens(CacheKey.unconditional(key));
+        return url.substring(0, Math.min(url.length(), MAX_URL_CHARS));
+    }
+
+    /**
+     * Returns what keeps nearly all of a site's pages out of the cache, or null if nothing does.
+     */
+    public synchronized @Nullable Everywhere everywhere(String site) {
         Site known = sites.get(site);
-        Collection<Page> all = known == null ? List.of() : known.pages.values();
-        List<Page> pages = all.stream().filter(page -> !page.actions.isEmpty()).toList();
-        if (pages.size() < MIN_PAGES || 5 * pages.size() < 4 * all.size()) {
+        if (known == null) {
             return null;
         }
-        Map<String, Integer> counts = new TreeMap<>();
-        pages.forEach(
-                page -> page.actions.forEach(action -> counts.merge(action, 1, Integer::sum)));
-        counts.values().removeIf(count -> 2 * count <= pages.size());
-        boolean hasToken = 2 * pages.stream().filter(Page::hasToken).count() > pages.size();
-        return new FormsEverywhere(site, List.copyOf(counts.keySet()), hasToken);
+        for (Reason reason : List.of(Reason.FORM, Reason.QUERY, Reason.SET_COOKIE)) {
+            List<Page> pages =
+                    known.pages.values().stream().filter(page -> page.obstacle == reason).toList();
+            if (pages.size() >= MIN_PAGES && 5 * pages.size() >= 4 * known.pages.size()) {
+                Map<String, Integer> counts = new TreeMap<>();
+                pages.forEach(
+                        page -> page.names.forEach(name -> counts.merge(name, 1, Integer::sum)));
+                counts.values().removeIf(count -> 2 * count <= pages.size());
+                return new Everywhere(site, reason, List.copyOf(counts.keySet()));
+            }
+        }
+        return null;
     }
 
     /** Forgets everything. Call this when the configuration changes, since that may be the fix. */
     public synchronized void clear() {
         sites.clear();
-        passingSinceNanos.clear();
     }
 }

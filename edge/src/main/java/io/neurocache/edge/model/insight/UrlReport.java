@@ -33,10 +33,10 @@ public record UrlReport(
      * The facts about a site that the requests for a single URL do not reveal.
      *
      * @param isHomeCacheable whether the origin itself has given the stored home page a lifetime
-     * @param forms the forms that nearly all pages have, or null if there are no such forms
+     * @param everywhere what keeps nearly all pages out of the cache, or null
      */
     public record OtherPages(
-            boolean isHomeCacheable, PageProblems.@Nullable FormsEverywhere forms) {
+            boolean isHomeCacheable, PageProblems.@Nullable Everywhere everywhere) {
         public static final OtherPages UNKNOWN = new OtherPages(false, null);
     }
 }

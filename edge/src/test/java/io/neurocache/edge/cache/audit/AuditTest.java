@@ -8,6 +8,7 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.PrecedingText;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -104,7 +105,12 @@ class AuditTest {
     }
 
     private Routes routes(UnaryOperator<Rule> settings) {
-        Rule rule = settings.apply(Rules.of(Glob.of("**"), List.of(origin.address())));
+        Rule rule =
+                settings.apply(
+                        Rules.of(Glob.of("**"), List.of(origin.address()))
+                                .with(
+                                        RouteKey.IGNORE_RANDOM,
+                                        List.of(PrecedingText.parse("request"))));
         return new Routes(
                 new HostMap<>(Map.of(host, new Site(List.of(host), true, false, List.of(rule)))),
                 List.of(),
@@ -112,7 +118,9 @@ class AuditTest {
     }
 
     private void start(UnaryOperator<Rule> settings) throws IOException {
-        edge = VirtualEdge.start(folder, routes(settings), core -> new FakeCluster(core::apply));
+        edge =
+                VirtualEdge.start(folder, routes(settings), core -> new FakeCluster(core::apply))
+                        .inBrowser();
     }
 
     private void observe() throws IOException {
@@ -408,6 +416,7 @@ class AuditTest {
         "Welcome, SAME, 0",
         "Welcome NONCE TIME, VOLATILE, 0",
         "SHUFFLED, INCONCLUSIVE, 3",
+        "Welcome TOKEN, INCONCLUSIVE, 3",
         "EDITION NONCE, OUTDATED, 1",
         "COOKIE NONCE, PERSONALIZED, 6",
         "ADDRESS, PERSONALIZED, 6",
@@ -421,7 +430,8 @@ class AuditTest {
         page =
                 request -> {
                     Collections.shuffle(products, random);
-                    return template.replace("NONCE", nonce())
+                    return template.replace("NONCE", "request=" + nonce())
+                            .replace("TOKEN", nonce())
                             .replace("TIME", edge.now().toString())
                             .replace("SHUFFLED", products.subList(0, 4).toString())
                             .replace("EDITION", visits.get() < 30 ? "old" : "new")
@@ -505,7 +515,7 @@ class AuditTest {
     void aGuessedPageIsNotRequestedForACheckUnlessItsPresetAllowsThat(boolean isObserved)
             throws IOException {
         headers = OLD;
-        page = _ -> "Run " + origin.requests().size();
+        page = _ -> "Run in " + origin.requests().size() + " ms";
         start(rule -> rule.with(RouteKey.OBSERVE, isObserved));
         for (int i = 0; i < (isObserved ? 30 : 2_000); i++) {
             visit(1 + i % 100);
@@ -608,7 +618,7 @@ class AuditTest {
         page =
                 request -> {
                     long tip = edge.now().getEpochSecond() / 600;
-                    return "%s<aside>Tip %d</aside> %d views, %s"
+                    return "%s<aside>Tip %d</aside> %d views, request=%s"
                             .formatted(article.apply(request), tip % 4, tip % 9_999, nonce());
                 };
         start(rule -> rule);

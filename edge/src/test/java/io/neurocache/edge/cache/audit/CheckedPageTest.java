@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.config.PrecedingText;
 import io.neurocache.edge.model.insight.AuditLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -21,8 +23,9 @@ class CheckedPageTest {
     private static PageVersion version(String body) throws IOException {
         return PageVersion.of(
                 new RecordedResponse(
-                        new ResponseHead(200, Fields.EMPTY),
-                        body.getBytes(StandardCharsets.UTF_8)));
+                        new ResponseHead(200, Fields.EMPTY), body.getBytes(StandardCharsets.UTF_8)),
+                List.of(PrecedingText.parse("data-request")),
+                0);
     }
 
     private AuditLog.Report report() {
@@ -107,16 +110,17 @@ class CheckedPageTest {
             delimiter = '|',
             textBlock =
                     """
-                    id="q_5f3a9c01d2e4b"   | id="q_00b17c44aa901"        | true
-                    nonce=aB3xY9kLm2QwErTz | nonce=Zx&#43;Cv\\/bN4mAsDfGh | true
-                    at 12:00:59            | at 12:01:00                 | true
+                    id="q_5f3a9c01d2e4b"   | id="q_00b17c44aa901"        | false
+                    data-request="5f3a9c"  | data-request="00b17c"       | true
+                    at 12:00:05            | at 11:59:58                 | true
                     took 9 ms              | took 11 ms                  | true
                     {"responseTime":12}    | {"responseTime":7}          | true
                     Hello Customer1        | Hello Customer2             | false
                     from 198.51.100.1      | from 198.51.100.2           | false
                     costs 1299.00          | costs 1199.00               | false
                     """)
-    void onlyTokensAreIgnored(String one, String other, boolean isIgnored) throws IOException {
+    void onlyHarmlessDifferencesAreIgnored(String one, String other, boolean isIgnored)
+            throws IOException {
         assertThat(version(one).stable() == version(other).stable()).isEqualTo(isIgnored);
         assertThat(version(one).exact()).isNotEqualTo(version(other).exact());
     }

@@ -2,7 +2,6 @@ package io.neurocache.edge.cache.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.model.insight.PageProblems;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -10,8 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FormFinderTest {
-    private static final Fields SESSION = Fields.of("Set-Cookie", "id=0123456789abcdef01; Path=/");
-
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -22,12 +19,12 @@ class FormFinderTest {
                 "<form action=/a method=post><input type=checkbox name=ids[]><button disabled>",
                 "<form action=/a><button formmethod=post>",
                 "<form action=/a><textarea></textarea></form>",
-                "<form action=/a><input type=hidden name=_token value=1></form>",
+                "<form action=/a method=post><button type=submit disabled>Star</button></form>",
                 "<form action=/a method=post><input name=text><button disabled></form>",
                 "<form action=/search><input name=q></form><div data-hx-post='/a'>"
             })
     void findsAFormThatWrites(String html) {
-        assertThat(FormFinder.actions(SESSION, html)).containsExactly("/a");
+        assertThat(FormFinder.actions(html)).containsExactly("/a");
     }
 
     @ParameterizedTest
@@ -39,49 +36,30 @@ class FormFinderTest {
                 "<a data-turbo-method=\"delete\">"
             })
     void findsAWriteWithoutAFormElement(String html) {
-        assertThat(FormFinder.actions(SESSION, html)).containsExactly("");
+        assertThat(FormFinder.actions(html)).containsExactly("");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "<form action=/search><input type=hidden name=sort value=new><input name=q></form>",
-                "<form method=post><button type=submit disabled>Star</button></form><button>",
-                "<form method=post><input type=hidden value=1><input type=checkbox"
-                        + " name=ids[]></form>",
                 "<meta name=csrf-token content=1><textarea readonly></textarea>",
                 "&lt;form method=post&gt; <form-field method=post>"
             })
     void ignoresWhatCannotWrite(String html) {
-        assertThat(FormFinder.actions(SESSION, html)).isEmpty();
+        assertThat(FormFinder.actions(html)).isEmpty();
     }
 
     @Test
-    void withoutACookieOnlyAHiddenValueTiesAFormToItsVisitor() {
-        String form = "<form method=post action=/a><input type=email>";
-        assertThat(FormFinder.actions(Fields.EMPTY, form)).isEmpty();
-        assertThat(FormFinder.actions(Fields.EMPTY, form + "<input type=hidden value=7>"))
-                .containsExactly("/a");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"<form action=/a><input type=password>", "{'id':'0123456789abcdef01'}"})
-    void aLoginOrARepeatedSessionIsEssential(String html) {
-        assertThat(FormFinder.actions(SESSION, html)).containsExactly(PageProblems.ESSENTIAL);
-    }
-
-    @Test
-    void aRepeatedCsrfCookieIsNoSession() {
-        Fields token = Fields.of("Set-Cookie", "_csrf=0123456789abcdef01");
-        assertThat(FormFinder.actions(token, "{csrf:'0123456789abcdef01'}")).isEmpty();
+    void aFormWithAPasswordIsEssential() {
+        assertThat(FormFinder.actions("<form action=/a><input type=password>"))
+                .containsExactly(PageProblems.ESSENTIAL);
     }
 
     @Test
     void aFloodOfFormsDoesNotHideTheLastOne() {
         String html = "<form method=post action=/a>".repeat(2000) + "<form method=post action=/b>";
-        assertThat(FormFinder.actions(SESSION, html))
-                .contains(PageProblems.ESSENTIAL)
-                .hasSizeLessThan(2000);
+        assertThat(FormFinder.actions(html)).contains(PageProblems.ESSENTIAL).hasSizeLessThan(2000);
     }
 
     @ParameterizedTest
@@ -89,6 +67,6 @@ class FormFinderTest {
     @ValueSource(strings = {"<form ", "<input a=\"", "<input a='\"", " ", "a "})
     void brokenMarkupDoesNotTakeQuadraticTime(String part) {
         String html = "<form " + part.repeat(1_000_000 / part.length());
-        assertThat(FormFinder.actions(SESSION, html)).isEmpty();
+        assertThat(FormFinder.actions(html)).isEmpty();
     }
 }

@@ -79,7 +79,6 @@ public final class HealthMonitor {
                             Kind.PEER_UNREACHABLE,
                             Kind.ROUTES_DIFFER,
                             Kind.NODE_REFUSED,
-                            Kind.TOKEN_PAGES_PASS,
                             Kind.PAGE_INCOMPLETE,
                             Kind.RANDOM_VALUE,
                             Kind.PURGE_REFUSED,

@@ -103,10 +103,16 @@ final class TrafficCheck {
     void run(List<Finding> findings, Set<String> ended) {
         visitors(findings);
         List<OriginRefusals.Refusal> refusals = edge.originRefusals();
-        refusals.forEach(refusal -> findings.add(nodeRefused(refusal)));
+        List<Finding> ofPages = edge.pageProblems().stream().map(TrafficCheck::describe).toList();
+        findings.addAll(ofPages);
+        // The finding about a page says more than the refusal that it has caused.
+        refusals.stream()
+                .map(TrafficCheck::nodeRefused)
+                .filter(refusal ->
+                        ofPages.stream().map(Finding::id).noneMatch(refusal.id()::equals))
+                .forEach(findings::add);
         floods.run(findings, ended);
         origins(findings, ended, refusals);
-        edge.pageProblems().forEach(problem -> findings.add(describe(problem)));
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
@@ -161,39 +167,34 @@ final class TrafficCheck {
     static Finding describe(PageProblems.Problem problem) {
         return switch (problem) {
             case PageProblems.Unfit unfit -> unfit(unfit);
-            case PageProblems.TokenPagesPass(String site, int status) ->
-                    Kind.TOKEN_PAGES_PASS.about(
-                            site,
-                            "The pages of %s that set a cookie and have a CSRF token pass through for an hour, because the origin rejected the writes of two guests with status %d after they had got such pages from the cache."
-                                    .formatted(HostMap.inWords(site), status),
-                            UnfitPages.FOR_CSRF_TOKEN);
-            case PageProblems.WriteRejected(String site, String page, int status) ->
-                    Kind.FORM_REJECTED.about(
-                            site,
-                            "The origin of %s rejected a guest's write with status %d, perhaps because the guest got %s from the cache, without a session cookie."
-                                    .formatted(
-                                            HostMap.inWords(site),
-                                            status,
-                                            page.isEmpty() ? "the page with the form" : page),
-                            "If guests should be able to write there, check that ignore-forms does not list the form, or let the page pass through: neuroctl site set '%s' cache=off%s --path '%s'"
-                                    .formatted(
-                                            site,
-                                            page.equals("/") ? " exact=on" : "",
-                                            page.isEmpty() ? "PAGE" : page));
-            case PageProblems.FormsEverywhere forms -> {
-                String command = UnfitPages.commandToIgnore(forms);
-                yield Kind.FORMS_EVERYWHERE.about(
-                        forms.site(),
-                        "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
-                                .formatted(HostMap.inWords(forms.site())),
-                        (UnfitPages.forForms(forms) + " " + command).strip());
-            }
+            case PageProblems.Everywhere pages -> everywhere(pages);
+        };
+    }
+
+    private static Finding everywhere(PageProblems.Everywhere pages) {
+        String site = pages.site();
+        String message =
+                "Nearly every page of "
+                        + HostMap.inWords(site)
+                        + " %s, so hardly any page is cached.";
+        String hint = UnfitPages.forAll(pages).inOneLine();
+        return switch (pages.reason()) {
+            case FORM ->
+                    Kind.FORMS_EVERYWHERE.about(
+                            site, message.formatted("has a form that may need a session"), hint);
+            case QUERY ->
+                    Kind.QUERIES_EVERYWHERE.about(
+                            site, message.formatted("has a query in its URL"), hint);
+            default ->
+                    Kind.COOKIES_EVERYWHERE.about(
+                            site, message.formatted("gives all guests the same cookie"), hint);
         };
     }
 
     private static Finding unfit(PageProblems.Unfit page) {
         String site = page.site();
         String notCached = page.url() + " is not cached, because it ";
+        String place = UnfitPages.place(page.difference().first());
         return switch (page.reason()) {
             case INCOMPLETE ->
                     Kind.PAGE_INCOMPLETE.about(
@@ -202,17 +203,22 @@ final class TrafficCheck {
                                     + "is cut off before its </html>, or the node could not read"
                                     + " all of it.",
                             UnfitPages.FOR_INCOMPLETE);
-            case RANDOM_VALUE -> {
-                String command = UnfitPages.commandToAccept(site, page.textBefore());
-                yield Kind.RANDOM_VALUE.about(
-                        site,
-                        notCached
-                                + "has "
-                                + UnfitPages.randomValue(page.textBefore())
-                                + ". Other pages may be affected too.",
-                        UnfitPages.FOR_RANDOM_VALUE
-                                + (command.isEmpty() ? "" : " In that case, run: " + command));
-            }
+            case RANDOM_VALUE ->
+                    Kind.RANDOM_VALUE.about(
+                            site,
+                            notCached
+                                    + "differs in every render"
+                                    + place
+                                    + ". Other pages may be affected too.",
+                            UnfitPages.forRandomValuesOfSite(page));
+            case UNLIKE_VISITORS ->
+                    Kind.NODE_REFUSED.about(
+                            site,
+                            notCached
+                                    + "differs between the node's own request and a visitor's"
+                                    + place
+                                    + ".",
+                            UnfitPages.forOtherResponse(site, page.difference()).inOneLine());
             case REDIRECT_LOOP ->
                     Kind.REDIRECT_LOOP.about(
                             site,

@@ -1,9 +1,12 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.edge.http.rules.Label.Difference;
 import io.neurocache.edge.model.config.PrecedingText;
 import io.neurocache.edge.model.insight.PageProblems;
-import io.neurocache.edge.model.insight.PageProblems.FormsEverywhere;
+import io.neurocache.edge.model.insight.PageProblems.Everywhere;
+import io.neurocache.edge.model.insight.PageProblems.Unfit;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The advice for responses that look cacheable, but are not fit for everyone. The health check,
@@ -22,17 +25,28 @@ public final class UnfitPages {
                     + " as the forms for a login or a cart do. If a form works in a browser"
                     + " that blocks cookies, add its action to the site's ignore-forms setting.";
 
-    /** What to do about a page with a random value. */
-    public static final String FOR_RANDOM_VALUE =
-            "The value may be a session, which all guests would share if the page were cached."
-                    + " Compare the page's source in two private windows, and accept the value with"
-                    + " ignore-random only if you are sure that it identifies nobody.";
+    /** What to do about a page whose URL has a query. */
+    public static final String FOR_QUERY =
+            "This keeps links working that count a vote or apply a coupon. If a parameter only"
+                    + " names a page, as id does in doku.php?id=start, add it to the site's"
+                    + " prefetch-query setting.";
 
-    /** What to do about pages that pass through because of their CSRF token. */
-    public static final String FOR_CSRF_TOKEN =
-            "This keeps the site's buttons working, but the next guest's write fails again when the"
-                    + " hour is over. To prevent that, set cache: off for the pages from which"
-                    + " guests write, or have their scripts fetch a token before they write.";
+    /** What to do about a page that gives every guest the same cookie. */
+    public static final String FOR_SAME_COOKIE =
+            "A cookie that is the same for all guests may be a referral, which a cached page would"
+                    + " lose. If your pages work without it, list only the application's login"
+                    + " cookies in the site's pass-cookies setting. Miss none of them, or signed-in"
+                    + " visitors get the guests' pages.";
+
+    /** What to do about a page that no browser has opened. */
+    public static final String FOR_UNCONFIRMED =
+            "Open the page, or a page that uses this file, in a browser, and then again in a new"
+                    + " private window. Requests from curl and from crawlers do not count.";
+
+    private static final String RISK_OF_VALUES =
+            "All guests would get the same value if the page were cached. If it may be a session or"
+                + " a basket's number, guests would share that, and if it is a CSRF token, every"
+                + " form and button that needs it would fail for them.";
 
     /** What to do about a redirect to its own cache key. */
     public static final String FOR_REDIRECT_LOOP =
@@ -51,57 +65,113 @@ public final class UnfitPages {
     private UnfitPages() {}
 
     /**
-     * Says what to do about forms that nearly all pages have. If there is a {@linkplain
-     * #commandToIgnore command} for them, the text introduces it.
+     * A piece of advice.
+     *
+     * @param text says what to do and at which risk, and introduces the command if there is one
+     * @param command the command to run, or an empty string
      */
-    public static String forForms(FormsEverywhere forms) {
-        String need = needOfSession(forms);
-        if (!need.isEmpty()) {
-            return "No setting can safely cache these pages, because %s. Have the application show the form only on a page of its own."
-                    .formatted(need);
+    public record Remedy(String text, String command) {
+        /** Returns the text followed by the command. */
+        public String inOneLine() {
+            return (text + " " + command).strip();
         }
-        return commandToIgnore(forms).isEmpty()
-                ? FOR_FORM
-                : "If the form needs a session, move it to a page of its own. To find out, submit"
-                        + " it in a browser that blocks cookies. If it works there, run:";
     }
 
-    /** Returns the command that ignores the forms, or an empty string if that could break them. */
-    public static String commandToIgnore(FormsEverywhere forms) {
-        List<String> actions = forms.actions();
-        return actions.isEmpty() || actions.contains("") || !needOfSession(forms).isEmpty()
-                ? ""
-                : "neuroctl site set '%s' ignore-forms+=%s"
-                        .formatted(forms.site(), String.join(" ignore-forms+=", actions));
+    /** Says what to do about an obstacle that nearly all of a site's pages have. */
+    public static Remedy forAll(Everywhere pages) {
+        return switch (pages.reason()) {
+            case FORM -> forForms(pages);
+            case QUERY ->
+                    remedy(
+                            FOR_QUERY,
+                            "A link with a query may count a vote or apply a coupon, which it would"
+                                + " stop doing if its page were cached. If these parameters only"
+                                + " name a page, run:",
+                            pages,
+                            "prefetch-query");
+            default -> new Remedy(FOR_SAME_COOKIE, "");
+        };
     }
 
-    /** Returns the evidence that the forms need a session, or an empty string if there is none. */
-    private static String needOfSession(FormsEverywhere forms) {
-        if (forms.actions().contains(PageProblems.ESSENTIAL)) {
-            return "they have a login form or repeat their session ID";
+    private static Remedy forForms(Everywhere forms) {
+        List<String> actions = forms.names();
+        if (actions.contains(PageProblems.ESSENTIAL)
+                || actions.stream().anyMatch(action -> PageRole.of(action) != PageRole.CONTENT)) {
+            return new Remedy(
+                    "No setting can safely cache these pages, because their form seems to belong to"
+                        + " a login, a cart or an account. Have the application show the form only"
+                        + " on a page of its own.",
+                    "");
         }
-        if (forms.actions().stream().anyMatch(action -> PageRole.of(action) != PageRole.CONTENT)) {
-            return "their form seems to belong to a cart or an account";
-        }
-        return forms.hasToken() ? "they have a CSRF token, which needs the guest's session" : "";
+        return remedy(
+                FOR_FORM,
+                "If the form needs a session, move it to a page of its own. To find out, submit it"
+                        + " in a browser that blocks cookies. If it works there, run:",
+                forms,
+                "ignore-forms");
     }
 
-    /** Describes a random value by the words that precede it, which may be empty. */
-    public static String randomValue(String textBefore) {
+    private static Remedy remedy(String alone, String beforeCommand, Everywhere pages, String key) {
+        return pages.names().isEmpty() || pages.names().contains("")
+                ? new Remedy(alone, "")
+                : new Remedy(beforeCommand, command(pages.site(), key, pages.names()));
+    }
+
+    /** Describes where two renders first differ, by the words before that place. */
+    public static String place(String textBefore) {
         String words = PrecedingText.wordsOf(textBefore);
-        return "a random value"
-                + (words.isEmpty() ? "" : " after \"" + words + "\"")
-                + " that differs in every render";
+        return words.isEmpty() ? "" : ", first after \"" + words + "\"";
     }
 
-    /**
-     * Returns the command that accepts a random value, or an empty string if no word precedes the
-     * value. The words come from a page, so nothing else in them reaches the command.
-     */
-    public static String commandToAccept(String site, String textBefore) {
-        String words = PrecedingText.wordsOf(textBefore);
-        return words.isEmpty()
-                ? ""
-                : "neuroctl site set '%s' 'ignore-random+=%s'".formatted(site, words);
+    /** Says what to do about a page that differs in every render. */
+    public static Remedy forRandomValues(String site, Difference difference) {
+        return difference.canBeIgnored()
+                ? new Remedy(
+                        RISK_OF_VALUES
+                                + " Compare the page's source in two private windows. If you accept"
+                                + " that risk for each value that differs, run:",
+                        toAccept(site, difference))
+                : new Remedy(
+                        "No setting can cache the page, because it contains the guest's session, or"
+                                + " more than single values differ. Have the application send all"
+                                + " guests the same page, and let a script load the rest.",
+                        "");
+    }
+
+    /** Works like {@link #forRandomValues}, and also covers the forms that many pages have. */
+    static String forRandomValuesOfSite(Unfit page) {
+        Remedy remedy = forRandomValues(page.site(), page.difference());
+        if (!page.hasForms() || remedy.command().isEmpty()) {
+            return remedy.inOneLine();
+        }
+        return RISK_OF_VALUES
+                + " Many pages also have a form that may need a session. If guests do nothing but"
+                + " read and sign in, run this command, and otherwise leave out its last setting: "
+                + remedy.command()
+                + " 'ignore-forms+=/**'";
+    }
+
+    /** Says what to do about a page that the node gets in a version of its own. */
+    public static Remedy forOtherResponse(String site, Difference difference) {
+        return difference.canBeIgnored()
+                ? new Remedy(
+                        FOR_OTHER_RESPONSE
+                                + " Only single values differ, which may depend on a visitor's"
+                                + " address or language. If all guests may get the node's values"
+                                + " instead of their own, run:",
+                        toAccept(site, difference))
+                : new Remedy(FOR_OTHER_RESPONSE, "");
+    }
+
+    /** The words come from a page, so nothing else in them reaches the command. */
+    private static String toAccept(String site, Difference difference) {
+        List<String> texts = difference.textsBefore().stream().map(PrecedingText::wordsOf).toList();
+        return command(site, "ignore-random", texts);
+    }
+
+    private static String command(String site, String key, List<String> values) {
+        return values.stream()
+                .map(value -> (value.contains(" ") ? " '%s+=%s'" : " %s+=%s").formatted(key, value))
+                .collect(Collectors.joining("", "neuroctl site set '" + site + "'", ""));
     }
 }

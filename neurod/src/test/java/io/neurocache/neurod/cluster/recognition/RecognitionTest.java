@@ -68,7 +68,7 @@ class RecognitionTest {
 
     @BeforeEach
     void start() throws Exception {
-        edge = VirtualEdge.start(folder, Routes.NONE);
+        edge = VirtualEdge.start(folder, Routes.NONE).inBrowser();
         edge.edge().sampleOrigins(recognizer);
         configure("");
         serve("*", 200, "");

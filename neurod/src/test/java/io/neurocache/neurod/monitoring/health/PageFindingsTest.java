@@ -18,26 +18,72 @@ class PageFindingsTest {
         return TrafficCheck.describe(problems.current().getFirst()).hint();
     }
 
-    private String hintIfEveryPageHas(String action) {
+    private String hintIfEveryPageHas(Reason obstacle, String name) {
         for (int page = 0; page < 5; page++) {
-            problems.pageRead(
-                    "example.com", "/" + page, List.of(action), PageProblems.Session.COOKIE);
+            problems.pageRead("example.com", "/" + page, obstacle, List.of(name));
         }
         return hint();
     }
 
-    @Test
-    void onlyAnActionThatIsSafeToIgnoreIsPutIntoACommand() {
-        assertThat(hintIfEveryPageHas("/news")).endsWith("'example.com' ignore-forms+=/news");
-        assertThat(hintIfEveryPageHas("/$(reboot)")).doesNotContain("neuroctl", "reboot");
-        assertThat(hintIfEveryPageHas(PageProblems.ESSENTIAL)).doesNotContain("neuroctl");
-        assertThat(hintIfEveryPageHas("/basket")).startsWith("No setting can");
+    private void differs(String path, boolean canBeIgnored, String... textsBefore) {
+        var difference = new Label.Difference(List.of(textsBefore), canBeIgnored);
+        problems.rejected(
+                "example.com",
+                "https://example.com" + path,
+                Label.of(Reason.RANDOM_VALUE).with(difference));
     }
 
     @Test
-    void theCommandForARandomValueFollowsAWarningAndHasOnlyWords() {
-        problems.rejected("example.com", "https://example.com/", Label.ofRandomValue("'$(id)"));
-        assertThat(hint()).contains("may be a session").endsWith("'ignore-random+=id'");
+    void onlyAnActionThatIsSafeToIgnoreIsPutIntoACommand() {
+        assertThat(hintIfEveryPageHas(Reason.FORM, "/news"))
+                .endsWith("'example.com' ignore-forms+=/news");
+        assertThat(hintIfEveryPageHas(Reason.FORM, "/$(reboot)"))
+                .doesNotContain("neuroctl", "reboot");
+        assertThat(hintIfEveryPageHas(Reason.FORM, PageProblems.ESSENTIAL))
+                .doesNotContain("neuroctl");
+        assertThat(hintIfEveryPageHas(Reason.FORM, "/basket")).startsWith("No setting can");
+    }
+
+    @Test
+    void aQueryOnEveryPageGetsACommandAndACookieGetsAWarning() {
+        assertThat(hintIfEveryPageHas(Reason.QUERY, "id"))
+                .contains("vote")
+                .endsWith("'example.com' prefetch-query+=id");
+        assertThat(hintIfEveryPageHas(Reason.QUERY, "a;reboot"))
+                .doesNotContain("neuroctl", "reboot");
+        assertThat(hintIfEveryPageHas(Reason.SET_COOKIE, "")).contains("referral", "pass-cookies");
+    }
+
+    @Test
+    void theCommandForARandomValueFollowsItsRiskAndHasOnlyWords() {
+        differs("/", true, "'$(id)");
+        assertThat(hint())
+                .contains("may be a session", "CSRF token")
+                .endsWith(" ignore-random+=id");
+    }
+
+    @Test
+    void oneCommandAcceptsTheValuesAndTheFormsOfAllPages() {
+        differs("/a", true, "csrf content", "name form");
+        differs("/b", true, "csrf content", "token");
+        differs("/c", false, "tip");
+        String command =
+                "neuroctl site set 'example.com' 'ignore-random+=csrf content' ignore-random+=token"
+                        + " 'ignore-random+=name form'";
+        assertThat(hint()).endsWith(command);
+
+        problems.pageRead("example.com", "/login", Reason.FORM, List.of(PageProblems.ESSENTIAL));
+        assertThat(hint()).endsWith(command);
+        problems.pageRead("example.com", "/issue", Reason.FORM, List.of("/watch"));
+        assertThat(hint()).contains("nothing but read").endsWith(command + " 'ignore-forms+=/**'");
+    }
+
+    @Test
+    void aDifferenceThatNoSettingCoversIsNamedWithoutACommand() {
+        differs("/", false, "p class tip");
+        Finding finding = TrafficCheck.describe(problems.current().getFirst());
+        assertThat(finding.message()).contains("first after \"p class tip\"");
+        assertThat(finding.hint()).startsWith("No setting can").doesNotContain("neuroctl");
     }
 
     @ParameterizedTest
@@ -50,41 +96,5 @@ class PageFindingsTest {
         Finding finding = TrafficCheck.describe(problems.current().getFirst());
         assertThat(finding.kind().text()).isEqualTo(kind);
         assertThat(finding.message()).contains("https://example.com/a", rule);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "'', true, true",
-        "/, true, true",
-        "/other, true, false",
-        "/form, true, false",
-        "/, false, false"
-    })
-    void aBrowsersWriteCountsIfItNamesNoParticularPage(
-            String referrer, boolean isFromBrowser, boolean counts) {
-        problems.pageRead("example.com", "/", List.of(), PageProblems.Session.NONE);
-        problems.pageRead("example.com", "/form", List.of("/send"), PageProblems.Session.COOKIE);
-        problems.pageRead("example.com", "/post", List.of(), PageProblems.Session.COOKIE_AND_TOKEN);
-        for (String guest : List.of("first", "second")) {
-            problems.writeRejected(
-                    "example.com", new PageProblems.Write(referrer, isFromBrowser, guest), 419);
-        }
-        assertThat(problems.passesTokenPages("example.com")).isEqualTo(counts);
-    }
-
-    @Test
-    void aRejectedWriteFromTheHomePageDoesNotTurnOffTheWholeSite() {
-        problems.pageRead("example.com", "/", List.of(), PageProblems.Session.COOKIE);
-        problems.writeRejected("example.com", new PageProblems.Write("/", true, "guest"), 403);
-        assertThat(hint()).endsWith("cache=off exact=on --path '/'");
-    }
-
-    @Test
-    void rejectedWritesFromSeveralPagesNameTheirFolder() {
-        for (String page : List.of("/posts/1/", "/posts/2/", "/posts/3/")) {
-            problems.pageRead("example.com", page, List.of(), PageProblems.Session.COOKIE);
-            problems.writeRejected("example.com", new PageProblems.Write(page, true, "guest"), 403);
-        }
-        assertThat(hint()).endsWith("cache=off --path '/posts/**'");
     }
 }
