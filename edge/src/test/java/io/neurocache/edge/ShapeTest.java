@@ -61,8 +61,7 @@ class ShapeTest {
                         "staleIfErrorSeconds",
                         "alwaysValidate",
                         "staleForbidden",
-                        "isSoftPurged",
-                        "isInvalidated",
+                        "purgeState",
                         "hasOwnWindow",
                         "source");
     }

@@ -259,7 +259,8 @@ public final class StoredObjects implements AutoCloseable {
                 boolean isFound =
                         switch (purge.mode()) {
                             case HARD -> variants.purge(key, index) || wasStaged;
-                            case SOFT, OUTDATE -> exists(key) || exists(CacheKey.conditional(key));
+                            case SOFT, OUTDATE, WITHDRAW ->
+                                    exists(key) || exists(CacheKey.conditional(key));
                             case INVALIDATE -> variants.invalidate(key, index);
                         };
                 found += isFound ? 1 : 0;

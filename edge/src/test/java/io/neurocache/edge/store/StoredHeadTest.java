@@ -53,8 +53,7 @@ class StoredHeadTest {
                     5,
                     false,
                     true,
-                    false,
-                    false,
+                    Freshness.PurgeState.NONE,
                     true,
                     Freshness.Source.EXPLICIT);
     private static final int FRESHNESS_BYTES = 42;
@@ -137,8 +136,7 @@ class StoredHeadTest {
                         0,
                         false,
                         false,
-                        false,
-                        false,
+                        Freshness.PurgeState.NONE,
                         true,
                         Freshness.Source.HEURISTIC);
         byte[] meta = StoredHead.of(encode(1)).withFields(fields).withIndex(estimated, 1);

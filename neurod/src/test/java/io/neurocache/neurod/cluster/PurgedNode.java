@@ -55,8 +55,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
                     0,
                     false,
                     false,
-                    false,
-                    false,
+                    Freshness.PurgeState.NONE,
                     false,
                     Freshness.Source.EXPLICIT);
 

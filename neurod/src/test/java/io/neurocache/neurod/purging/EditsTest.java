@@ -51,13 +51,15 @@ class EditsTest {
 
     /**
      * Allows stale responses and never changes its validator, neither of which may hide a write.
+     * Its {@code stale-if-error} lets an outage show whether a copy was expired or removed.
      */
     private final FakeOrigin origin =
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
                         String target = request.target();
                         String headers =
-                                "Cache-Control: max-age=3600, stale-while-revalidate=3600 ++ ETag:"
+                                "Cache-Control: max-age=3600, stale-while-revalidate=3600,"
+                                        + " stale-if-error=3600 ++ ETag:"
                                         + " \"1\" ++ Content-Type: "
                                         + (target.endsWith(".css") ? "text/css" : "text/html")
                                         + (target.endsWith("varied") ? " ++ Vary: X-Theme" : "");

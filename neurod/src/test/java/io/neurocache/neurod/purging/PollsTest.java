@@ -49,7 +49,7 @@ class PollsTest {
             new Purge(
                     Purge.Target.TAGS,
                     List.of(CacheGroups.tag(HOST, CacheGroups.PAGES)),
-                    Purge.Mode.INVALIDATE);
+                    Purge.Mode.WITHDRAW);
 
     @TempDir Path folder;
 
@@ -111,14 +111,25 @@ class PollsTest {
     }
 
     @Test
-    void anExpiredPageIsKeptForAnOutage() throws Exception {
+    void anExpiredPageDoesNotReturnInAnOutage() throws Exception {
         startWithPost();
         publish();
         rig.pass(ONE_POLL);
         isDown = true;
 
         assertThat(expirations()).hasSize(1);
-        assertThat(get("/post/")).isEqualTo("old");
+        assertThat(rig.ask("GET", HOST, "/post/")).startsWith("HTTP/1.1 503");
+    }
+
+    @Test
+    void aWithdrawalIsNotHiddenByAPurgeThatKeepsThePagesForAnOutage() throws Exception {
+        startWithPost();
+        withdraw();
+        rig.cluster()
+                .apply(new Purge(EXPIRATION.target(), EXPIRATION.names(), Purge.Mode.INVALIDATE));
+        rig.pass(Duration.ofMinutes(11));
+
+        assertThat(expirations()).containsExactly(EXPIRATION);
     }
 
     @Test
@@ -369,7 +380,7 @@ class PollsTest {
             throws Exception {
         startWithPost();
         publish();
-        rig.cluster().apply(new Purge(target, List.of(name), Purge.Mode.INVALIDATE));
+        rig.cluster().apply(new Purge(target, List.of(name), Purge.Mode.WITHDRAW));
         rig.pass(ONE_POLL);
 
         assertThat(expirations()).hasSize(expected);

@@ -117,20 +117,21 @@ final class Shop {
                     if (body.equals(FIREWALL)) {
                         world.violated("NoFirewallPage", "a reader gets " + head);
                     }
+                    if (head.status() == 200 && Traffic.number(body) < oldest) {
+                        world.violated(
+                                "EditedPagesStayAway",
+                                "a reader gets %s instead of edition %d: %s"
+                                        .formatted(body, oldest, head));
+                    }
                     if (head.status() == 200
                             && origin.outages() == endedOutages
                             && !cacheStatus(head).matches(".*(stale-if-error|unreachable).*")) {
-                        checkWithoutOutage(head, body, oldest);
+                        checkWithoutOutage(head);
                     }
                 });
     }
 
-    private void checkWithoutOutage(ResponseHead head, String body, int oldest) {
-        if (Traffic.number(body) < oldest) {
-            world.violated(
-                    "EditedPagesStayAway",
-                    "a reader gets %s instead of edition %d: %s".formatted(body, oldest, head));
-        }
+    private void checkWithoutOutage(ResponseHead head) {
         int age = Traffic.number(String.valueOf(head.fields().first("Age")));
         if (cacheStatus(head).contains("; hit; ttl=-")) {
             simulation.count(age < 3_599 ? "stale hits after an order" : "stale hits of old pages");

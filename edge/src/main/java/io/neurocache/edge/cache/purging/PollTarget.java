@@ -32,7 +32,7 @@ record PollTarget(Route route, PollRule rule, String page) {
 
     /** Returns the purge that a new version requires. */
     Invalidator.Change change() {
-        Purge.Mode mode = rule.isForBuild() ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
+        Purge.Mode mode = rule.isForBuild() ? Purge.Mode.HARD : Purge.Mode.WITHDRAW;
         return new Invalidator.Change(Purge.Target.TAGS, tag(), mode, Invalidator.Cause.EDITOR);
     }
 

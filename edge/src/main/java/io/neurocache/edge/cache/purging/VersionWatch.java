@@ -218,8 +218,8 @@ final class VersionWatch {
 
     /**
      * Returns whether another purge has dealt with a version. One that lets the old pages be served
-     * once more, as after an order, is not good enough for a new or withdrawn post. It only
-     * accounts for new headers on a body that lists the same posts.
+     * once more or during an outage, as after an order, is not good enough for a new or withdrawn
+     * post. It only accounts for new headers on a body that lists the same posts.
      */
     private boolean covers(@Nullable OtherPurge purge, String found) {
         if (purge == null
@@ -228,7 +228,7 @@ final class VersionWatch {
             return false;
         }
         return purge.mode == Purge.Mode.HARD
-                || purge.mode == Purge.Mode.INVALIDATE
+                || purge.mode == Purge.Mode.WITHDRAW
                 || (!target.rule().isForBuild() && PollRule.haveSameBody(found, version));
     }
 

@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.purging;
 
-import io.netty.channel.EventLoop;
 import io.neurocache.base.Pace;
 import io.neurocache.edge.cache.forwarding.ChangeDetector;
 import io.neurocache.edge.cache.purging.Invalidator.Change;
@@ -21,7 +20,6 @@ import io.neurocache.edge.model.config.EditPattern.Effect;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import java.time.Duration;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -49,14 +46,16 @@ import org.slf4j.LoggerFactory;
  * response then waits for the cluster's confirmation, so that the editor's next request shows the
  * change on any node. An announcement affects only the site that received the request.
  *
- * <p>An origin may announce changes that anyone can make, such as comments, and anyone can make up
- * a cookie. Copies are therefore kept for an outage, unless a signed-in visitor has sent a DELETE
- * that {@code purge-after} does not cover. Repeated purges of the same key, prefix or tag are
- * merged and delayed, but never skipped. Anonymous visitors have a separate {@link PurgeBackoff}
- * that grows to minutes, so that they can neither keep the pages expired nor delay an editor's
- * purge. A client that makes changes too often gets that backoff too. Writes that match {@link
- * Effect#EXPIRE_SPARINGLY} share a third backoff, so that forging them delays no other purge.
- * {@link VerifiedEditors} are exempt from it.
+ * <p>A signed-in visitor's change is an edit, which {@linkplain Purge.Mode#WITHDRAW withdraws} the
+ * copies. They still cover an outage after an order, and after a change by an anonymous visitor,
+ * such as a comment. They are removed only after a signed-in visitor's DELETE that {@code
+ * purge-after} does not cover.
+ *
+ * <p>Repeated purges are {@linkplain PacedPurges paced}. Anonymous visitors have a separate {@link
+ * PurgeBackoff} that grows to minutes, so that they can neither keep the pages expired nor delay an
+ * editor's purge. A client that makes changes too often gets that backoff too. Writes that match
+ * {@link Effect#EXPIRE_SPARINGLY} share a third backoff, so that forging them delays no other
+ * purge. {@link VerifiedEditors} are exempt from it.
  *
  * <p>This class is thread-safe.
  */
@@ -72,13 +71,6 @@ public final class WritePurges implements ChangeDetector {
     /** The shortest average interval between changes that a signed-in visitor may sustain. */
     private static final Duration SUSTAINED_INTERVAL = Duration.ofMinutes(1);
 
-    /**
-     * The interval between repeated purges for signed-in visitors. It is shorter than {@link
-     * #MAX_WAIT_MILLIS}, so that a delayed purge can still be confirmed in time.
-     */
-    private static final Duration EDITOR_INTERVAL = Duration.ofSeconds(3);
-
-    private static final int MAX_PACED_NAMES = 4096;
     private static final int MAX_PACED_CLIENTS = 4096;
 
     /**
@@ -88,31 +80,13 @@ public final class WritePurges implements ChangeDetector {
 
     private static final int ABANDONED_BURST = 8;
 
-    /**
-     * The placeholder client for a delayed purge, which may combine the changes of many clients.
-     */
-    private static final Object SEVERAL_CLIENTS = "several clients";
-
-    /**
-     * The rate limiter for repeated purges of the same content, together with any delayed purge
-     * that later requests can join.
-     */
-    private static final class Repeats {
-        final PurgeBackoff backoff;
-        @Nullable PurgeTicket delayed;
-
-        Repeats(PurgeBackoff backoff) {
-            this.backoff = backoff;
-        }
-    }
-
     private final Invalidator invalidator;
+    private final PacedPurges paced;
     private final Supplier<Routes> routes;
     private final SteadyClock clock;
     private final VerifiedEditors verified = new VerifiedEditors();
 
-    // These fields are guarded by this. The maps are ordered from least to most recently used.
-    private final SequencedMap<Change, Repeats> recent = new LinkedHashMap<>();
+    // These fields are guarded by this. The map is ordered from least to most recently used.
     private final SequencedMap<Object, Pace> editors = new LinkedHashMap<>();
     private final Pace abandoned;
     private final Pace warnings;
@@ -121,6 +95,7 @@ public final class WritePurges implements ChangeDetector {
     public WritePurges(SteadyClock clock, Invalidator invalidator, Supplier<Routes> routes) {
         this.clock = clock;
         this.invalidator = invalidator;
+        this.paced = new PacedPurges(invalidator);
         this.routes = routes;
         this.abandoned = new Pace(ABANDONED_BURST, Duration.ofSeconds(1), clock.nanoTime());
         this.warnings = new Pace(1, Duration.ofMinutes(1), clock.nanoTime());
@@ -203,10 +178,8 @@ public final class WritePurges implements ChangeDetector {
         boolean isExempt = verified.admit(hostOf(request), exchange.request().fields(), now);
         var cause = isExempt ? Invalidator.Cause.EDITOR : Invalidator.Cause.UNVERIFIED;
         Object client = exchange.visitor().client();
-        return authoritiesOfSite(CacheKey.authority(request.key())).stream()
-                .map(authority -> CacheGroups.tag(authority, CacheGroups.PAGES))
-                .distinct()
-                .map(tag -> new Change(Purge.Target.TAGS, tag, Purge.Mode.INVALIDATE, cause))
+        return SiteHosts.pageTags(routes.get(), request.key()).stream()
+                .map(tag -> new Change(Purge.Target.TAGS, tag, Purge.Mode.WITHDRAW, cause))
                 .map(change ->
                         isExempt
                                 ? invalidator.purge(exchange.eventLoop(), client, change)
@@ -297,8 +270,7 @@ public final class WritePurges implements ChangeDetector {
             List<String> paths,
             List<String> groups) {
         boolean isSignedIn = isSignedIn(exchange, request);
-        boolean removes = effect == null && exchange.request().method().equals("DELETE");
-        Purge.Mode mode = isSignedIn && removes ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
+        Purge.Mode mode = modeOf(exchange.request(), isSignedIn, effect);
         boolean isEditor =
                 isSignedIn
                         && effect != Effect.EXPIRE_SOON
@@ -306,9 +278,7 @@ public final class WritePurges implements ChangeDetector {
                         && admitEditor(exchange.visitor().client());
         var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.ANONYMOUS;
         Set<Change> changes = new LinkedHashSet<>();
-        // Take the host from the cache key. With share-hosts, a client could otherwise get a new
-        // rate limit for the same pages by making up a port.
-        for (String authority : authoritiesOfSite(CacheKey.authority(request.key()))) {
+        for (String authority : SiteHosts.authorities(routes.get(), request.key())) {
             for (String group : groups) {
                 String tag = CacheGroups.tag(authority, group);
                 changes.add(
@@ -319,6 +289,16 @@ public final class WritePurges implements ChangeDetector {
             }
         }
         return changes;
+    }
+
+    private static Purge.Mode modeOf(
+            RequestHead write, boolean isSignedIn, @Nullable Effect effect) {
+        if (!isSignedIn || effect == Effect.REFRESH_SOON) {
+            return Purge.Mode.INVALIDATE;
+        }
+        return effect == null && write.method().equals("DELETE")
+                ? Purge.Mode.HARD
+                : Purge.Mode.WITHDRAW;
     }
 
     /** A group that the origin has named is not served stale, whatever else the write matches. */
@@ -341,78 +321,22 @@ public final class WritePurges implements ChangeDetector {
     }
 
     /**
-     * Returns the hosts and ports under which the requested site may be cached. Of the hosts that
-     * match a wildcard, only the requested host is included, because the rest may belong to other
-     * tenants.
-     */
-    private Set<String> authoritiesOfSite(String requested) {
-        // A host without a port matches all ports on which the cluster serves sites. The requested
-        // port is added because a proxy may expose the site on yet another port.
-        Set<String> authorities =
-                new LinkedHashSet<>(List.of(HostMap.normalized(requested), requested));
-        Site site = routes.get().sites().find(requested);
-        if (site != null) {
-            authorities.addAll(site.namedHosts());
-        }
-        return authorities;
-    }
-
-    private synchronized PurgeTicket purge(
-            Exchange exchange, Change change, @Nullable Effect effect, long nowNanos) {
-        Repeats repeats = repeatsOf(change, nowNanos);
-        if (repeats.delayed != null) {
-            return ticketForClient(change, effect, repeats.delayed);
-        }
-        EventLoop loop = exchange.eventLoop();
-        long delayNanos = repeats.backoff.reserve(nowNanos);
-        if (delayNanos == 0) {
-            return invalidator.purge(loop, exchange.visitor().client(), change);
-        }
-        repeats.delayed = new PurgeTicket();
-        Runnable later = () -> submitDelayed(loop, change, repeats);
-        var _ = loop.schedule(later, delayNanos, TimeUnit.NANOSECONDS);
-        return ticketForClient(change, effect, repeats.delayed);
-    }
-
-    /**
-     * Returns the ticket that a client gets for a delayed purge. Only editors wait for such a
+     * Submits a purge at its pace, and returns the client's ticket. Only editors wait for a delayed
      * purge, because every comment on a busy site would otherwise take seconds. They do not wait if
      * the purge is only for the sake of guests.
      */
-    private static PurgeTicket ticketForClient(
-            Change change, @Nullable Effect effect, PurgeTicket delayed) {
-        if (change.cause() == Invalidator.Cause.EDITOR && effect != Effect.EXPIRE_FOR_GUESTS) {
-            return delayed;
+    private PurgeTicket purge(
+            Exchange exchange, Change change, @Nullable Effect effect, long nowNanos) {
+        PacedPurges.Submission submission =
+                paced.submit(exchange.eventLoop(), exchange.visitor().client(), change, nowNanos);
+        if (!submission.isDelayed()
+                || (change.cause() == Invalidator.Cause.EDITOR
+                        && effect != Effect.EXPIRE_FOR_GUESTS)) {
+            return submission.ticket();
         }
         PurgeTicket ticket = new PurgeTicket();
         ticket.complete(PurgeTicket.State.DEFERRED);
         return ticket;
-    }
-
-    private Repeats repeatsOf(Change change, long nowNanos) {
-        Repeats repeats = recent.get(change);
-        if (repeats == null) {
-            repeats =
-                    new Repeats(
-                            switch (change.cause()) {
-                                case ANONYMOUS -> PurgeBackoff.forAnonymous(nowNanos);
-                                case UNVERIFIED -> PurgeBackoff.forUnverified(nowNanos);
-                                case EDITOR, URL, RETRY ->
-                                        new PurgeBackoff(
-                                                EDITOR_INTERVAL, EDITOR_INTERVAL, nowNanos);
-                            });
-        }
-        recent.putLast(change, repeats);
-        if (recent.size() > MAX_PACED_NAMES) {
-            recent.pollFirstEntry();
-        }
-        return repeats;
-    }
-
-    private synchronized void submitDelayed(EventLoop loop, Change change, Repeats repeats) {
-        Objects.requireNonNull(repeats.delayed)
-                .mergeInto(invalidator.purge(loop, SEVERAL_CLIENTS, change));
-        repeats.delayed = null;
     }
 
     /**

@@ -32,9 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     no-cache}
  * @param staleForbidden whether the origin forbids serving the response stale, even to clients that
  *     would accept it
- * @param isSoftPurged whether the response has been soft-purged or invalidated
- * @param isInvalidated whether a write has outdated the response, so that it is only good for an
- *     outage
+ * @param purgeState the most severe purge that has reached the response without removing it
  * @param hasOwnWindow whether the node has chosen the stale window on its own, as it does for a
  *     preset's pages and for files with an estimated lifetime. The origin has not agreed to such a
  *     window, so it ends with a soft purge or a failed refresh.
@@ -49,8 +47,7 @@ public record Freshness(
         long staleIfErrorSeconds,
         boolean alwaysValidate,
         boolean staleForbidden,
-        boolean isSoftPurged,
-        boolean isInvalidated,
+        PurgeState purgeState,
         boolean hasOwnWindow,
         Source source) {
 
@@ -76,12 +73,49 @@ public record Freshness(
     private static final int SOFT_PURGED_BIT = 4;
     private static final int INVALIDATED_BIT = 8;
     private static final int OWN_WINDOW_BIT = 16;
+    private static final int WITHDRAWN_BIT = 32;
     private static final int KNOWN_BITS =
             ALWAYS_VALIDATE_BIT
                     | STALE_FORBIDDEN_BIT
                     | SOFT_PURGED_BIT
                     | INVALIDATED_BIT
-                    | OWN_WINDOW_BIT;
+                    | OWN_WINDOW_BIT
+                    | WITHDRAWN_BIT;
+
+    /** What purges have done to a response. The constants are in order of increasing severity. */
+    public enum PurgeState {
+        /** No purge has reached the response. */
+        NONE(0),
+        /** The response has expired early. */
+        SOFT_PURGED(SOFT_PURGED_BIT),
+        /** A change has outdated the response, so that it is only good for an outage. */
+        INVALIDATED(SOFT_PURGED_BIT | INVALIDATED_BIT),
+        /**
+         * An edit may have taken the response down, so that it is good for an outage only if {@code
+         * stale-if-error} has been stated.
+         */
+        WITHDRAWN(SOFT_PURGED_BIT | INVALIDATED_BIT | WITHDRAWN_BIT);
+
+        private final int bits;
+
+        PurgeState(int bits) {
+            this.bits = bits;
+        }
+
+        private PurgeState atLeast(PurgeState other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+
+        private static PurgeState of(int flags) {
+            if ((flags & WITHDRAWN_BIT) != 0) {
+                return WITHDRAWN;
+            }
+            if ((flags & INVALIDATED_BIT) != 0) {
+                return INVALIDATED;
+            }
+            return (flags & SOFT_PURGED_BIT) != 0 ? SOFT_PURGED : NONE;
+        }
+    }
 
     /** Describes how the freshness lifetime of a response was determined. */
     public enum Source {
@@ -179,8 +213,7 @@ public record Freshness(
                     0,
                     false,
                     false,
-                    false,
-                    false,
+                    PurgeState.NONE,
                     false,
                     Source.FIXED);
         }
@@ -194,8 +227,7 @@ public record Freshness(
                         0,
                         stated.alwaysValidate,
                         true,
-                        /* isSoftPurged= */ false,
-                        /* isInvalidated= */ false,
+                        PurgeState.NONE,
                         /* hasOwnWindow= */ false,
                         stated.source)
                 : stated;
@@ -240,17 +272,18 @@ public record Freshness(
                         && directives.staleWhileRevalidate() == CacheControl.ABSENT
                         && (policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES
                                 || isEstimatedFile(response, source, policy));
+        // The route may have overridden the other directives, but this one is about outages only.
+        long ifError = CacheControl.ofResponse(fields).staleIfError();
         return new Freshness(
                 responseTimes.responseTimeMillis(),
                 correctedInitialAge(fields, responseTimes),
                 lifetime.millis(),
                 shortenedSeconds,
                 whileRevalidate,
-                explicitlyForbidden ? 0 : directives.staleIfError(),
+                explicitlyForbidden ? 0 : ifError,
                 noCache,
                 explicitlyForbidden || shared,
-                /* isSoftPurged= */ false,
-                /* isInvalidated= */ false,
+                PurgeState.NONE,
                 hasOwnWindow,
                 source);
     }
@@ -519,7 +552,7 @@ public record Freshness(
 
     /** Returns whether the origin wants the response to be validated before every use. */
     public boolean isNeverFresh() {
-        return !Storability.isEverFresh(this) && !isSoftPurged;
+        return !Storability.isEverFresh(this) && !isSoftPurged();
     }
 
     /**
@@ -538,7 +571,7 @@ public record Freshness(
         return with(
                 Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)),
                 hasOwnWindow ? 0 : staleWhileRevalidateSeconds,
-                /* isPurged= */ true);
+                purgeState.atLeast(PurgeState.SOFT_PURGED));
     }
 
     /**
@@ -560,20 +593,29 @@ public record Freshness(
                 staleIfErrorSeconds,
                 alwaysValidate,
                 staleForbidden,
-                /* isSoftPurged= */ true,
-                /* isInvalidated= */ false,
+                purgeState.atLeast(PurgeState.SOFT_PURGED),
                 /* hasOwnWindow= */ true,
                 source);
     }
 
-    /** Returns whether this is the result of {@link #outdatedAt} or {@link #invalidatedAt}. */
+    /** Returns whether any purge has expired the response. */
+    public boolean isSoftPurged() {
+        return purgeState != PurgeState.NONE;
+    }
+
+    /** Returns whether a change has outdated the response, so that at most an outage can use it. */
+    public boolean isInvalidated() {
+        return purgeState == PurgeState.INVALIDATED || purgeState == PurgeState.WITHDRAWN;
+    }
+
+    /** Returns whether the response is invalidated, or is the result of {@link #outdatedAt}. */
     public boolean isOutdatedByWrite() {
-        return isInvalidated || (hasOwnWindow && isSoftPurged);
+        return isInvalidated() || (hasOwnWindow && isSoftPurged());
     }
 
     /** Returns a copy that is not served while it is being revalidated. */
     public Freshness withoutStaleWindow() {
-        return with(freshnessLifetimeMillis, 0, isSoftPurged);
+        return with(freshnessLifetimeMillis, 0, purgeState);
     }
 
     /**
@@ -581,6 +623,18 @@ public record Freshness(
      * outage.
      */
     public Freshness invalidatedAt(long millis) {
+        return expiredAt(millis, purgeState.atLeast(PurgeState.INVALIDATED));
+    }
+
+    /**
+     * Works like {@link #invalidatedAt}, but the copy covers an outage only if {@code
+     * stale-if-error} has been stated.
+     */
+    public Freshness withdrawnAt(long millis) {
+        return expiredAt(millis, PurgeState.WITHDRAWN);
+    }
+
+    private Freshness expiredAt(long millis, PurgeState state) {
         // Keep the lifetime positive, because a response without one does not replace errors.
         return new Freshness(
                 responseTimeMillis,
@@ -591,8 +645,7 @@ public record Freshness(
                 staleIfErrorSeconds,
                 alwaysValidate,
                 staleForbidden,
-                /* isSoftPurged= */ true,
-                /* isInvalidated= */ true,
+                state,
                 /* hasOwnWindow= */ false,
                 source);
     }
@@ -611,24 +664,22 @@ public record Freshness(
                 staleIfErrorSeconds,
                 alwaysValidate,
                 staleForbidden,
-                isSoftPurged,
-                isInvalidated,
+                purgeState,
                 hasOwnWindow,
                 source);
     }
 
-    private Freshness with(long lifetimeMillis, long staleSeconds, boolean isPurged) {
+    private Freshness with(long lifetimeMillis, long staleSeconds, PurgeState state) {
         return new Freshness(
                 responseTimeMillis,
                 correctedInitialAgeMillis,
                 lifetimeMillis,
-                isPurged ? 0 : shortenedSeconds,
+                state == PurgeState.NONE ? shortenedSeconds : 0,
                 staleSeconds,
                 staleIfErrorSeconds,
                 alwaysValidate,
                 staleForbidden,
-                isPurged,
-                isInvalidated,
+                state,
                 hasOwnWindow && staleSeconds > 0,
                 source);
     }
@@ -641,8 +692,7 @@ public record Freshness(
         int flags =
                 (alwaysValidate ? ALWAYS_VALIDATE_BIT : 0)
                         | (staleForbidden ? STALE_FORBIDDEN_BIT : 0)
-                        | (isSoftPurged ? SOFT_PURGED_BIT : 0)
-                        | (isInvalidated ? INVALIDATED_BIT : 0)
+                        | purgeState.bits
                         | (hasOwnWindow ? OWN_WINDOW_BIT : 0);
         buffer.putLong(responseTimeMillis)
                 .putLong(correctedInitialAgeMillis)
@@ -677,8 +727,7 @@ public record Freshness(
                     bytes.get(LONG, at + 4 * Long.BYTES),
                     (flags & ALWAYS_VALIDATE_BIT) != 0,
                     (flags & STALE_FORBIDDEN_BIT) != 0,
-                    (flags & SOFT_PURGED_BIT) != 0,
-                    (flags & INVALIDATED_BIT) != 0,
+                    PurgeState.of(flags),
                     (flags & OWN_WINDOW_BIT) != 0,
                     source);
         } catch (IllegalArgumentException negative) {

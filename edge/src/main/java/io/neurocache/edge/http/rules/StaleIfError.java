@@ -10,7 +10,7 @@ import io.neurocache.edge.http.ResponseHead;
  * @param seconds the route's {@code stale-if-error} setting, which is how long a response may be
  *     served after it has expired, or 0 to disable this
  * @param isExplicit whether the operator chose the duration. Only then does it apply in full to
- *     responses that have {@code s-maxage} or no lifetime.
+ *     responses that have {@code s-maxage} or no lifetime, and to those that an edit has expired.
  */
 public record StaleIfError(long seconds, boolean isExplicit) {
     /**
@@ -67,6 +67,10 @@ public record StaleIfError(long seconds, boolean isExplicit) {
             // The origin's limit, which is 0 for must-revalidate, counts from the end of the
             // lifetime that the origin specified.
             return stored.staleIfErrorSeconds() + Math.min(seconds, stored.shortenedSeconds());
+        }
+        if (stored.purgeState() == Freshness.PurgeState.WITHDRAWN) {
+            // The edit may have taken the page down, and an outage must not bring it back.
+            return isExplicit ? seconds : 0;
         }
         // At this point, staleForbidden can only come from s-maxage.
         return !stored.staleForbidden() || isExplicit || stored.isSoftPurged() ? seconds : 0;

@@ -73,25 +73,33 @@ public final class ActivePurges {
      * The log indexes of a name's latest purge in each {@link Purge.Mode}, and the time of the
      * latest one that was not hard. An index of 0 means that there was no such purge.
      */
-    private record Epoch(long hard, long soft, long invalidation, long outdating, long softMillis) {
-        static final Epoch NONE = new Epoch(0, 0, 0, 0, 0);
+    private record Epoch(
+            long hard,
+            long soft,
+            long invalidation,
+            long outdating,
+            long withdrawal,
+            long softMillis) {
+        static final Epoch NONE = new Epoch(0, 0, 0, 0, 0, 0);
 
         Epoch or(Epoch other) {
             return other.hard <= hard
                             && other.soft <= soft
                             && other.invalidation <= invalidation
                             && other.outdating <= outdating
+                            && other.withdrawal <= withdrawal
                     ? this
                     : new Epoch(
                             Math.max(hard, other.hard),
                             Math.max(soft, other.soft),
                             Math.max(invalidation, other.invalidation),
                             Math.max(outdating, other.outdating),
+                            Math.max(withdrawal, other.withdrawal),
                             other.latestSoft() > latestSoft() ? other.softMillis : softMillis);
         }
 
         long latestSoft() {
-            return Math.max(soft, Math.max(invalidation, outdating));
+            return Math.max(Math.max(soft, invalidation), Math.max(outdating, withdrawal));
         }
 
         long latest() {
@@ -186,6 +194,9 @@ public final class ActivePurges {
      */
     public Freshness applyTo(Freshness stored, long asOfIndex, String key, MemorySegment tags) {
         Epoch epoch = ofObject(asOfIndex, key, tags);
+        if (asOfIndex < epoch.withdrawal) {
+            return stored.withdrawnAt(epoch.softMillis);
+        }
         if (asOfIndex < epoch.invalidation) {
             return stored.invalidatedAt(epoch.softMillis);
         }
@@ -287,10 +298,11 @@ public final class ActivePurges {
         }
         Epoch epoch =
                 switch (purge.mode()) {
-                    case HARD -> new Epoch(index, 0, 0, 0, 0);
-                    case SOFT -> new Epoch(0, index, 0, 0, nowMillis);
-                    case INVALIDATE -> new Epoch(0, 0, index, 0, nowMillis);
-                    case OUTDATE -> new Epoch(0, 0, 0, index, nowMillis);
+                    case HARD -> new Epoch(index, 0, 0, 0, 0, 0);
+                    case SOFT -> new Epoch(0, index, 0, 0, 0, nowMillis);
+                    case INVALIDATE -> new Epoch(0, 0, index, 0, 0, nowMillis);
+                    case OUTDATE -> new Epoch(0, 0, 0, index, 0, nowMillis);
+                    case WITHDRAW -> new Epoch(0, 0, 0, 0, index, nowMillis);
                 };
         switch (purge.target()) {
             case KEYS -> {

@@ -50,7 +50,13 @@ public record Purge(Target target, List<String> names, Mode mode) {
          * order. A preset's page may be served while it is refreshed, unless another purge forbids
          * that. Any other response is invalidated.
          */
-        OUTDATE;
+        OUTDATE,
+        /**
+         * Invalidates the responses after an edit, which may have taken them down. They are not
+         * served during an outage either, unless the operator or the origin has stated {@code
+         * stale-if-error}.
+         */
+        WITHDRAW;
 
         /**
          * Returns whether a purge of keys changes the stored objects at once, instead of leaving

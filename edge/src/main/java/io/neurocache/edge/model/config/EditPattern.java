@@ -65,7 +65,10 @@ public final class EditPattern {
     private static final Pattern MULTIPART_FIELD =
             Pattern.compile("; name=\"([^\"\r]*+)\"\r\n\r\n([^\r&]*+)");
 
-    /** What an edit does to the site's cached responses, which are kept for an outage. */
+    /**
+     * What an edit does to the site's cached responses. They are kept for an outage if the writer
+     * is anonymous, or under {@link #REFRESH_SOON}.
+     */
     public enum Effect {
         /** Expires the pages, and leaves the static files alone. */
         EXPIRE,

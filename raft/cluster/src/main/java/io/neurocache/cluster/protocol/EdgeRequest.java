@@ -57,7 +57,12 @@ public sealed interface EdgeRequest extends Request, Request.Write {
              * Works like {@link #INVALIDATE}, but lets a preset's pages be served while they are
              * refreshed.
              */
-            OUTDATE
+            OUTDATE,
+            /**
+             * Works like {@link #INVALIDATE}, but keeps the objects for an outage only if {@code
+             * stale-if-error} has been stated.
+             */
+            WITHDRAW
         }
 
         /** Specifies how a purge selects the objects that it applies to. */
@@ -82,9 +87,13 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                 @Default boolean soft,
                 @Default boolean invalidate,
                 @Default boolean outdate,
+                @Default boolean withdraw,
                 @Default long nonce) {
             /** Returns the mode, which is the strictest one if several flags are set. */
             private Mode mode() {
+                if (withdraw) {
+                    return Mode.WITHDRAW;
+                }
                 if (invalidate) {
                     return Mode.INVALIDATE;
                 }
@@ -128,6 +137,7 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                     mode == Mode.SOFT,
                     mode == Mode.INVALIDATE,
                     mode == Mode.OUTDATE,
+                    mode == Mode.WITHDRAW,
                     nonce);
         }
     }

@@ -44,7 +44,7 @@ public final class PurgeHistory {
 
     /** The modes in the order of their codes, which are stored on disk. */
     private static final List<Mode> MODES =
-            List.of(Mode.HARD, Mode.SOFT, Mode.INVALIDATE, Mode.OUTDATE);
+            List.of(Mode.HARD, Mode.SOFT, Mode.INVALIDATE, Mode.OUTDATE, Mode.WITHDRAW);
 
     private final KvTable table;
     private final long maxBytes;

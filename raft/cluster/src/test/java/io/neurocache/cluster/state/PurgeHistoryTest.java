@@ -21,7 +21,7 @@ class PurgeHistoryTest {
 
     private static KvPurge purge(long index, Target target, String... names) {
         List<ByteString> bytes = Stream.of(names).map(ByteString::utf8).toList();
-        var mode = List.of(EdgeRequest.Purge.Mode.values()).get((int) (index % 4));
+        var mode = List.of(EdgeRequest.Purge.Mode.values()).get((int) (index % 5));
         return new KvPurge(index, new EdgeRequest.Purge(0, target, bytes, mode, 0));
     }
 
