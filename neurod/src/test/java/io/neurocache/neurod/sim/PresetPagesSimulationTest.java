@@ -37,6 +37,7 @@ class PresetPagesSimulationTest {
     /** Enough pages that every node owns some and has to ask for others. */
     private static final int PAGES = 9;
 
+    private static final String STYLE_SHEET = "/layout.css?ver=1";
     private static final String BROWSER = "Browser";
     private static final String CRAWLER = "ExampleBot";
 
@@ -49,6 +50,8 @@ class PresetPagesSimulationTest {
     private boolean isBanned;
     private boolean isClosed;
     private boolean isClosedToNode;
+    private boolean isDown;
+    private boolean hasStyleSheet;
 
     /** Applies the faults and rules of the purge and privacy simulations, and adds a shop. */
     @SeededTest
@@ -139,6 +142,48 @@ class PresetPagesSimulationTest {
     }
 
     @SeededTest
+    void anOutageBringsBackAnEditedPageOnNoNodeEvenAfterARestart(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    List.of(2, 2, 3, 3).forEach(id -> pages(id, BROWSER));
+                    cluster.kill(3);
+                    cluster.runFor(10);
+                    Fields editor = Fields.of("Cookie", "wordpress_logged_in_1=x");
+                    send(1, "POST", "/wp-json/wp/v2/posts/1", editor);
+                    isDown = true;
+                    cluster.runFor(10);
+                    cluster.kill(2);
+                    cluster.start(2);
+                    cluster.start(3);
+                    cluster.runFor(15);
+                    IDS.forEach(id -> assertThat(pages(id, BROWSER)).doesNotContain("old"));
+                });
+    }
+
+    @SeededTest
+    void aVanishedStyleSheetExpiresThePagesOfAllNodesOnce(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    for (int id : IDS) {
+                        pages(id, BROWSER);
+                        send(id, "GET", STYLE_SHEET, BROWSER);
+                    }
+                    hasStyleSheet = false;
+                    pass(Duration.ofMinutes(2));
+                    for (int asked : IDS) {
+                        assertThat(send(asked, "GET", STYLE_SHEET, BROWSER)).isEqualTo("gone");
+                        cluster.runFor(2);
+                        for (int id : IDS) {
+                            assertThat(pages(id, BROWSER)).containsOnly("new");
+                        }
+                        content = "newer";
+                    }
+                });
+    }
+
+    @SeededTest
     void noNodeStoresTheCaptchaThatAnotherHasReceived(Seeds seeds) {
         simulate(
                 seeds,
@@ -221,6 +266,8 @@ class PresetPagesSimulationTest {
                         isBanned = false;
                         isClosedToNode = false;
                         isClosed = false;
+                        isDown = false;
+                        hasStyleSheet = true;
                         cluster.runFor(4);
                         for (int i = 0; i < 3; i++) {
                             pages(1, BROWSER);
@@ -242,7 +289,16 @@ class PresetPagesSimulationTest {
                             "X-Robots-Tag", "noindex");
             return new Origin.Response(new ResponseHead(200, saved), "{}");
         }
+        if (request.target().equals(STYLE_SHEET)) {
+            Fields file = Fields.of("Content-Type", "text/css", "Cache-Control", "max-age=60");
+            return hasStyleSheet
+                    ? new Origin.Response(new ResponseHead(200, file), "h1{}")
+                    : new Origin.Response(new ResponseHead(404, Fields.EMPTY), "gone");
+        }
         Fields.Builder fields = Fields.builder().add("Content-Type", "text/html");
+        if (isDown) {
+            return new Origin.Response(new ResponseHead(502, fields.build()), "down");
+        }
         boolean isNode =
                 String.valueOf(request.fields().first("User-Agent")).contains("NeuroCache");
         if (isClosed || (isClosedToNode && isNode)) {
@@ -280,10 +336,12 @@ class PresetPagesSimulationTest {
     }
 
     private String send(int node, String method, String path, String userAgent) {
+        return send(node, method, path, Fields.of("User-Agent", userAgent));
+    }
+
+    private String send(int node, String method, String path, Fields fields) {
         List<String> bodies = new ArrayList<>();
-        var request =
-                new RequestHead(
-                        method, "https", Shop.HOST, path, Fields.of("User-Agent", userAgent));
+        var request = new RequestHead(method, "https", Shop.HOST, path, fields);
         nodes.traffic().send(node, request, "", (_, body, _) -> bodies.add(body));
         cluster.simulation()
                 .await(

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Submits automatic purges, as opposed to those that an operator requests, and retries them until
  * they are committed. They come from changes that an origin announces (see {@link WritePurges}),
- * from the {@link Poller}, from applications whose purge requests have failed, and from unsafe
- * requests such as POST (RFC 9111 §4.4).
+ * from the {@link Poller}, from {@link VanishedFiles}, from applications whose purge requests have
+ * failed, and from unsafe requests such as POST (RFC 9111 §4.4).
  *
  * <p>After an unsafe request, the responses for its URL are {@linkplain Purge.Mode#INVALIDATE
  * invalidated} on this node immediately and on the other nodes asynchronously, so the client does
@@ -101,7 +101,7 @@ public final class Invalidator {
         URL,
         /** The origin announced a change that any visitor can make. */
         ANONYMOUS,
-        /** A write may have been an edit, but a visitor may also have forged its credentials. */
+        /** A write or a missing file suggests a change, but a visitor may have forged it. */
         UNVERIFIED,
         /** The origin announced a change by a signed-in visitor, or a poll has found one. */
         EDITOR,
