@@ -130,9 +130,9 @@ purge-after:
       path: ["**/{wp-login.php,*autosave*,wp-sync/**,wc/store/**}", "**/wp/v2/{users,block-renderer,widget-types}**"]
       query: ["rest_route=*{autosave,/wp-sync/,/wc/store/,/wp/v2/{users,block-renderer,widget-types}}*",
               "{wc-ajax,_envelope,customize_changeset_uuid}", "_method={GET,HEAD,OPTIONS}",
-              "action={*{heartbeat,autosave,dismiss}*,{,*[-_]}get[-_]*}"]
+              "action=*{heartbeat,autosave,dismiss}*"]
       header: ["X-HTTP-Method-Override={GET,HEAD,OPTIONS}", "User-Agent=WordPress/*"]
-      body: ["action={*{heartbeat,autosave,dismiss}*,{,*[-_]}get[-_]*,{query,parse,health-check}-*}",
+      body: ["action={*{heartbeat,autosave,dismiss}*,{query,parse,health-check}-*}",
              "action={wp-{remove-post-lock,link-ajax},closed-postboxes,hidden-columns,meta-box-order}",
              action=sample-permalink, '*=*"status":"autosave"*', customize_changeset_autosave, wp-preview=dopreview]
       response-header: "Location=*wp-login.php*"
