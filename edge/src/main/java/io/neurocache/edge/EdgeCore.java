@@ -18,6 +18,7 @@ import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.purging.Poller;
+import io.neurocache.edge.cache.purging.VanishedFiles;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.StoredResponses;
@@ -135,6 +136,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final ReadAhead readAhead;
     private final Auditor auditor;
     private final Poller poller;
+    private final VanishedFiles vanishedFiles;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
@@ -333,6 +335,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         poller =
                 new Poller(context, routes::get, invalidator, upstreams, outside.loops(), pollFile);
         upstreams.addWrapper(poller);
+        Path seenFile = Path.of(storage.slab().home() + ".files");
+        vanishedFiles = new VanishedFiles(context, routes::get, invalidator, seenFile);
+        upstreams.addWrapper(vanishedFiles);
         refusedPurges = new RefusedPurges(objects.clock()::nanoTime);
         objectApi =
                 new ObjectApi(
@@ -742,6 +747,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         repair.close();
 
         poller.close();
+        vanishedFiles.close();
         inspections.close();
 
         objects.close();

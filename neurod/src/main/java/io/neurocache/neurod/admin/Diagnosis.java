@@ -540,15 +540,26 @@ public record Diagnosis(
     /** Returns the diagnosis for a cached copy that may not be served while the origin is down. */
     private static Diagnosis unservable(OriginError error, Freshness freshness, long now) {
         StaleIfError oneDay = new StaleIfError(86_400, /* isExplicit= */ true);
+        boolean isEdited = freshness.purgeState() == Freshness.PurgeState.WITHDRAWN;
+        String why =
+                isEdited
+                        ? "An edit has expired the cached copy"
+                        : "The cached copy must be revalidated first";
+        String copies =
+                isEdited
+                        ? "expired copies while it is down, including pages that an edit has taken"
+                                + " down:"
+                        : "expired copies while it is down:";
         return Code.ORIGIN_FAILED.of(
                 error.upstream()
                         + ": "
                         + error.detail()
-                        + ". The cached copy must be revalidated first, so visitors get an error.",
+                        + ". "
+                        + why
+                        + ", so visitors get an error.",
                 oneDay.covers(freshness, now)
                         ? Change.toRoute(
-                                "Check the origin. To serve expired copies while it is down:",
-                                "stale-if-error: 1d")
+                                "Check the origin. To serve " + copies, "stale-if-error: 1d")
                         : Change.of("Check that the origin is running and reachable."));
     }
 

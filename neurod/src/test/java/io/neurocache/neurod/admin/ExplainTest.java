@@ -836,6 +836,34 @@ class ExplainTest {
     }
 
     @Test
+    void explainsThatAnEditHasEndedTheCoverForAnOutage() throws Exception {
+        var status = new AtomicInteger(200);
+        try (FakeOrigin origin =
+                FakeOrigin.inMemory(
+                        FakeOrigin.each((_, with) ->
+                                with.send(
+                                        FakeOrigin.lines(
+                                                "HTTP/1.1 " + status + " Status",
+                                                "Cache-Control: max-age=60",
+                                                "X-Cache-Invalidate: /*",
+                                                "Content-Length: 2",
+                                                "",
+                                                "hi"))))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get("/page");
+                rig.send("POST", "/save", "", "Cookie", "session=editor");
+                rig.pass(Duration.ofSeconds(2));
+                status.set(500);
+
+                assertThat(rig.get("/page").statusCode()).isEqualTo(500);
+                assertThat(explain(rig, origins, "/page"))
+                        .contains("An edit has expired the cached copy", "an edit has taken down");
+            }
+        }
+    }
+
+    @Test
     void doesNotQuoteTheAgeOfASoftPurgedCopyAsItsEstimatedLifetime() throws Exception {
         String old =
                 FakeOrigin.lines(
