@@ -43,6 +43,15 @@ public interface OriginCall {
     default void prioritize(Priority priority) {}
 
     /**
+     * Reports that the call continues although no client waits for it any longer. It then counts
+     * toward {@code max-requests} for only five more seconds. Repeating the report has no effect.
+     */
+    default void clientsLeft() {}
+
+    /** Reports that a client waits for the call, which undoes {@link #clientsLeft}. */
+    default void clientJoined() {}
+
+    /**
      * Returns whether the call may still be waiting for its turn under {@code max-requests}, on
      * this node or on a peer.
      */
@@ -88,8 +97,9 @@ public interface OriginCall {
 
     /**
      * Cancels the request. The listener receives no further callbacks, and an HTTP/1.1 connection
-     * is not reused. Under {@code max-requests}, or if many requests to the origin were canceled
-     * recently, a request that has been sent in full keeps its slot until the origin responds.
+     * is normally closed. A request that has been sent in full keeps its slot under {@code max-requests}
+     * for up to five seconds. If many requests to the origin were canceled recently, it keeps its
+     * connection until the origin responds.
      */
     void cancel();
 }

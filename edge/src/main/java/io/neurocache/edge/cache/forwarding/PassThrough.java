@@ -604,6 +604,7 @@ public final class PassThrough implements OriginListener {
                             && call.isServerAtWork()
                             && changes.adopt(exchange, request);
             if (isAbandoned) {
+                Objects.requireNonNull(call).clientsLeft();
                 var _ =
                         exchange.eventLoop()
                                 .schedule(giveUp, ABANDONED_WRITE_SECONDS, TimeUnit.SECONDS);

@@ -30,6 +30,7 @@ public enum ResponseFraming {
 
     /** The media type of server-sent events. */
     private static final String EVENT_STREAM = "text/event-stream";
+    private static final String GRPC = "application/grpc";
 
     /** The upper bound on the idle timeout that an origin can request with {@code Keep-Alive}. */
     private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -75,6 +76,17 @@ public enum ResponseFraming {
     public static boolean isEventStream(ResponseHead head) {
         String type = head.fields().first("Content-Type");
         return type != null && type.regionMatches(true, 0, EVENT_STREAM, 0, EVENT_STREAM.length());
+    }
+
+    /**
+     * Returns whether a response carries messages for as long as its client likes. This is true of
+     * WebSockets and other tunnels, of event streams, and of gRPC calls.
+     */
+    public static boolean isEndless(ResponseHead head) {
+        String type = head.fields().first("Content-Type");
+        return head.status() == 101
+                || isEventStream(head)
+                || (type != null && type.regionMatches(true, 0, GRPC, 0, GRPC.length()));
     }
 
     /**

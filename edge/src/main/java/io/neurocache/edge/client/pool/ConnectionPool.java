@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -59,6 +60,12 @@ final class ConnectionPool implements ConnectionOwner {
                     false,
                     false,
                     true);
+
+    private static final FailedAttempt CLOGGED =
+            FailedAttempt.unconnected(
+                    Kind.OVERLOADED,
+                    "all connections are in use, and this client has many slow transfers in"
+                            + " progress");
 
     private final ConnectionContext context;
     private final Pooling limits;
@@ -540,6 +547,14 @@ final class ConnectionPool implements ConnectionOwner {
         Transfer next = nextWaiting();
         while (next != null && open >= max && freeSlotFor(next.client(), max)) {
             next = nextWaiting();
+        }
+        if (next != null && open >= max) {
+            // A client that waits for its own slow transfers to end could otherwise keep every slot
+            // of max-requests, although the origin has nothing to do.
+            Set<Object> slow = slots.clientsWithMany(max, Transfer::isHeldUpByClient);
+            failWaiting(
+                    CLOGGED,
+                    each -> slow.contains(each.client()) && each.owner().keepsOthersWaiting());
         }
         makeRoomLater();
     }

@@ -56,6 +56,12 @@ final class FailoverCall extends PooledCall {
     /** A server is considered alive if it has responded to any request within this time. */
     private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * How much of an abandoned response is read to find out when the origin has finished it. This is
+     * enough for the rest of most pages, and wastes little on a canceled download.
+     */
+    private static final int MAX_DISCARDED_BYTES = 256 << 10;
+
     private final Context context;
     private final boolean isProbe;
     private final boolean isSilenceProbe;
@@ -110,6 +116,8 @@ final class FailoverCall extends PooledCall {
 
     /** Whether the latest response was a maintenance page. */
     private boolean isMaintenance;
+
+    private int discardedBytes;
 
     /**
      * The thread-safe resources that all calls of one {@link OriginPool} share.
@@ -222,7 +230,7 @@ final class FailoverCall extends PooledCall {
         for (OriginServer each : candidates) {
             context.origins().load(each.origin.address.withoutPath()).limited(nanoTime());
         }
-        slot = new LimitedSlot(context, loop, transfer, maxRequests(), candidates);
+        slot = new LimitedSlot(context, loop, transfer, maxRequests(), candidates, this::expired);
         OriginServer free = slot.tryAcquire();
         if (free != null) {
             continueAt(free);
@@ -258,10 +266,60 @@ final class FailoverCall extends PooledCall {
 
     private void rejectAtLimit(Kind kind, String reason) {
         servers.clear();
-        reject(
-                kind,
-                "the origin has reached its limit of %d concurrent requests (max-requests), and %s"
-                        .formatted(maxRequests(), reason));
+        reject(kind, describeLimit(reason));
+    }
+
+    private String describeLimit(String reason) {
+        return "the origin has reached its limit of %d concurrent requests (max-requests), and %s"
+                .formatted(maxRequests(), reason);
+    }
+
+    @Override
+    public boolean admitsEndOfBody() {
+        return slot == null
+                || slot.admitsEndOfBody(why -> interrupt(Kind.OVERLOADED, describeLimit(why.text)));
+    }
+
+    @Override
+    public void onWaitChanged() {
+        if (slot != null) {
+            slot.update();
+        }
+    }
+
+    @Override
+    public boolean keepsOthersWaiting() {
+        return slot != null && slot.keepsOthersWaiting();
+    }
+
+    @Override
+    public void clientsLeft() {
+        // The node's own requests never had a client, and count until they end.
+        Caller caller = transfer.caller();
+        transfer.setUnattended(
+                Priority.of(caller.purpose(), caller.standing()) != Priority.BACKGROUND);
+    }
+
+    @Override
+    public void clientJoined() {
+        transfer.setUnattended(false);
+    }
+
+    /** Forwards the cancellation that was postponed while the call held its slot. */
+    private void expired() {
+        if (transfer.isAbandoned() && (transfer.hasResponse() || takeCancellation())) {
+            close();
+        }
+    }
+
+    @Override
+    public void onData(int bytes) {
+        if (transfer.isAbandoned()) {
+            discardedBytes += bytes;
+            if (discardedBytes > MAX_DISCARDED_BYTES) {
+                close();
+            }
+        }
     }
 
     @Override
@@ -393,6 +451,9 @@ final class FailoverCall extends PooledCall {
     @Override
     void responded(ResponseHead response) {
         stopWatching();
+        if (slot != null) {
+            slot.responded(response);
+        }
         server.served(isHttp2);
         server.responded(nanoTime());
         if (!isProbe) {
@@ -619,9 +680,12 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean takeCancellation() {
-        // Most origins keep working on a canceled request, so it has to keep counting toward
-        // max-requests.
-        return slot == null && (load == null || load.takeCancellation(nanoTime()));
+        return load == null || load.takeCancellation(nanoTime());
+    }
+
+    @Override
+    boolean isCounted() {
+        return slot != null && slot.isHeld();
     }
 
     private OriginStats stats() {

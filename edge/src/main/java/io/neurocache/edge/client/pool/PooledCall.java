@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Canceling a call frees its slot in the pool but rarely stops the origin's work, so a client
  * could use cancellations to start an unlimited amount of work. Once cancellations exceed the rate
  * that {@link #takeCancellation} allows, a canceled call is therefore only <i>abandoned</i>: its
- * slot continues to count against its client until the origin responds or times out.
+ * slot continues to count against its client until the origin responds or times out. A call is also
+ * abandoned, even during its response, for as long as it {@linkplain #isCounted is counted}.
  */
 abstract class PooledCall implements OriginCall, Transfer.Owner {
     final EventLoop loop;
@@ -107,6 +108,14 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
         return true;
     }
 
+    /**
+     * Returns whether the call counts toward {@code max-requests}. Most origins keep working on a
+     * canceled request, so canceling such a call must not end it.
+     */
+    boolean isCounted() {
+        return false;
+    }
+
     /** Returns whether this call is a health check, which is excluded from metrics. */
     boolean isProbe() {
         return false;
@@ -162,7 +171,7 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
         }
         transfer.accept(response);
         responded(response);
-        if (transfer.isAbandoned()) {
+        if (transfer.isAbandoned() && !isCounted()) {
             close();
         } else {
             transfer.passHead(response, bodyLength);
@@ -279,10 +288,11 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
         // Always cancel a request whose body is incomplete, because the origin would otherwise keep
         // waiting for the rest of the body. The same applies to a body that is still in the write
         // queue, because its memory is no longer charged to any client.
-        if (!transfer.isServerAtWork() || takeCancellation()) {
-            close();
-        } else {
+        if (transfer.isRequestWritten()
+                && (isCounted() || (!transfer.hasResponse() && !takeCancellation()))) {
             transfer.abandon();
+        } else {
+            close();
         }
     }
 

@@ -152,10 +152,6 @@ final class QueueOrder {
         Iterable<Place> waitingInGroup() {
             return group.waiting;
         }
-
-        long queuedNanos() {
-            return queuedNanos;
-        }
     }
 
     /** Registers a request according to its current priority. It must later {@link #leave}. */

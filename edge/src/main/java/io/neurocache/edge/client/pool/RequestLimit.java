@@ -33,18 +33,19 @@ import org.jspecify.annotations.Nullable;
 final class RequestLimit {
     /**
      * How many times a transfer may wait for the queue's timeout if its group is not crowded and
-     * keeps getting slots. The last images of a large page need that long on a slow origin.
+     * keeps getting slots. The last images of a large page need that long on a slow origin. An
+     * upload that has been sent up to its end always waits that long, because it is costly to repeat.
      */
     private static final int MAX_TIMEOUTS = 3;
-
-    /** How long a visitor must have waited before another client's transfer is aborted for them. */
-    private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The state of a transfer that holds a slot or waits for one. */
     private static final class Claim {
         int max;
         Place place;
         int timeouts;
+
+        /** Whether the transfer has held a slot before, and still has its connection. */
+        final boolean isRunning;
 
         /** Whether another transfer of this group has got a slot since the last timeout. */
         boolean hasAdvanced;
@@ -58,6 +59,7 @@ final class RequestLimit {
         Claim(int max, Place place) {
             this.max = max;
             this.place = place;
+            this.isRunning = place.transfer.isConnected();
         }
     }
 
@@ -74,7 +76,6 @@ final class RequestLimit {
         }
     }
 
-    private final Slots<Transfer> slots = new Slots<>();
     private final QueueOrder order = new QueueOrder();
     private final Tally<Kind> admitted = new Tally<>(Kind.class);
     private final Tally<Kind> sentBack = new Tally<>(Kind.class);
@@ -84,6 +85,9 @@ final class RequestLimit {
 
     /** The number of occupied slots for each limit that their holders have. */
     private final NavigableMap<Integer, Integer> heldByLimit = new TreeMap<>();
+
+    /** The limits of the latest configuration, or null if it has not changed yet. */
+    private @Nullable Set<Integer> configured;
 
     RequestLimit(Pooling limits) {
         this.queue = new FairQueue(limits);
@@ -97,17 +101,30 @@ final class RequestLimit {
         if (!hasRoom(max)) {
             return false;
         }
+        admit(addClaim(transfer, max));
+        return true;
+    }
+
+    /**
+     * Counts a running transfer that has released its slot again, even if no slot is free. The
+     * caller must later call {@link #release}.
+     */
+    synchronized void readmit(Transfer transfer, int max) {
+        admit(addClaim(transfer, successorOf(max)));
+    }
+
+    private Claim addClaim(Transfer transfer, int max) {
         Claim claim = new Claim(max, order.enter(transfer));
         claims.put(transfer, claim);
-        admit(claim);
-        return true;
+        return claim;
     }
 
     private void admit(Claim claim) {
         order.admit(claim.place);
-        slots.add(claim.place.transfer);
         count(claim.max, 1);
-        tally(admitted, claim.place);
+        if (!claim.isRunning) {
+            tally(admitted, claim.place);
+        }
     }
 
     private static void tally(Tally<Kind> tally, Place place) {
@@ -139,10 +156,9 @@ final class RequestLimit {
             EventLoop loop,
             Runnable onGranted,
             Consumer<Rejection> onRejected) {
-        Claim claim = new Claim(max, order.enter(transfer));
+        Claim claim = addClaim(transfer, max);
         claim.onGranted = () -> loop.execute(onGranted);
         claim.onRejected = why -> loop.execute(() -> onRejected.accept(why));
-        claims.put(transfer, claim);
         enqueue(claim, loop);
         // Another event loop may have freed a slot since the caller tried to take one.
         if (hasRoom(max)) {
@@ -173,7 +189,8 @@ final class RequestLimit {
         if (!queue.contains(claim.place.transfer)) {
             return;
         }
-        if (claim.hasAdvanced && !claim.place.isCrowded() && ++claim.timeouts < MAX_TIMEOUTS) {
+        boolean mayWaitLonger = claim.isRunning || (claim.hasAdvanced && !claim.place.isCrowded());
+        if (mayWaitLonger && ++claim.timeouts < MAX_TIMEOUTS) {
             claim.hasAdvanced = false;
         } else {
             reject(claim, Rejection.LATE);
@@ -226,50 +243,37 @@ final class RequestLimit {
         if (queue.contains(transfer)) {
             queue.remove(transfer);
         } else {
-            slots.remove(transfer);
             count(claim.max, -1);
             serveWaiting();
         }
     }
 
-    /**
-     * Passes a transfer's slot on if a visitor has long been waiting for it, and holds far fewer
-     * slots than the transfer's client. If this method returns true, the caller must abort the
-     * transfer.
-     */
-    synchronized boolean shed(Transfer holder, long nowNanos) {
-        int max = claim(holder).max;
-        count(max, -1);
-        Place next = nextWithRoom();
-        count(max, 1);
-        boolean isOwed =
-                next != null
-                        && next.priority != Priority.BACKGROUND
-                        && !next.isCrowded()
-                        && nowNanos - next.queuedNanos() >= STARVED_NANOS
-                        && slots.heldBy(holder.client())
-                                > slots.heldBy(next.transfer.client()) + Slots.few(max);
-        if (isOwed) {
-            release(holder);
-        }
-        return isOwed;
+    synchronized boolean hasWaiting() {
+        return !queue.isEmpty();
     }
 
-    /**
-     * Applies a new configuration to the running and waiting transfers. A transfer whose limit no
-     * longer exists adopts the highest one, or is freed from its limit if there is none.
-     */
+    /** Applies a new configuration to the running and waiting transfers. */
     synchronized void configure(Set<Integer> limits) {
+        configured = limits;
         heldByLimit.clear();
         claims.forEach((transfer, claim) -> {
-            if (!limits.contains(claim.max)) {
-                claim.max = limits.isEmpty() ? Integer.MAX_VALUE : Collections.max(limits);
-            }
+            claim.max = successorOf(claim.max);
             if (!queue.contains(transfer)) {
                 count(claim.max, 1);
             }
         });
         serveWaiting();
+    }
+
+    /**
+     * Returns the limit of a transfer that started under the given one. If that limit no longer
+     * exists, the transfer adopts the highest one, or is freed from its limit if there is none.
+     */
+    synchronized int successorOf(int max) {
+        if (configured == null || configured.contains(max)) {
+            return max;
+        }
+        return configured.isEmpty() ? Integer.MAX_VALUE : Collections.max(configured);
     }
 
     private void serveWaiting() {

@@ -91,6 +91,21 @@ final class Slots<T extends Slots.Holder> {
     }
 
     /**
+     * Returns the clients that have at least a {@link #few} requests that match a condition. This
+     * method takes linear time.
+     *
+     * @param max the total number of slots
+     */
+    Set<Object> clientsWithMany(int max, Predicate<T> condition) {
+        Map<Object, Integer> counts = new HashMap<>();
+        holders.stream()
+                .filter(condition)
+                .forEach(holder -> counts.merge(holder.client(), 1, Integer::sum));
+        counts.values().removeIf(count -> count < few(max));
+        return counts.keySet();
+    }
+
+    /**
      * Returns the oldest request that matches a condition, or null if none matches. This method
      * takes linear time.
      */

@@ -70,6 +70,24 @@ final class Transfer implements Slots.Holder {
         /** Called before the listener receives part of the body. The owner may end the call. */
         default void onData(int bytes) {}
 
+        /**
+         * Called when {@link #awaitedSide} or {@link #isUnattended} may have changed.
+         */
+        default void onWaitChanged() {}
+
+        /**
+         * Returns whether the end of the request body may be sent now. If not, the owner must later
+         * call {@link #flushBody} or end the attempt.
+         */
+        default boolean admitsEndOfBody() {
+            return true;
+        }
+
+        /** Returns whether the attempt holds a slot of {@code max-requests} that others wait for. */
+        default boolean keepsOthersWaiting() {
+            return false;
+        }
+
         /** Called when the response is complete. */
         void onComplete(Fields trailers);
 
@@ -129,8 +147,8 @@ final class Transfer implements Slots.Holder {
     private @Nullable OriginListener listener;
 
     /**
-     * The parts of the request body that are waiting for a connection. This queue stays empty for
-     * most requests.
+     * The parts of the request body that are waiting for a connection, or for the owner to admit
+     * the end of the body.
      */
     private final Deque<ByteBuf> unsent = new ArrayDeque<>(0);
 
@@ -164,6 +182,7 @@ final class Transfer implements Slots.Holder {
 
     private int status;
     private boolean waitsForClient;
+    private boolean isUnattended;
     private boolean paused;
 
     /** The time when the response was last paused, relative to {@link #connectedNanos}. */
@@ -301,10 +320,51 @@ final class Transfer implements Slots.Holder {
         return bodyStarted;
     }
 
+    boolean isConnected() {
+        return exchange != null;
+    }
+
+    /** Returns whether the server has been sent the whole request. */
+    boolean isRequestWritten() {
+        boolean isFlushed = sending && exchange != null && exchange.pendingWrites == 0;
+        return isFlushed && isBodyComplete() && !hasUnsentEnd();
+    }
+
+    /** Returns whether the caller has supplied every byte of the request body. */
+    private boolean isBodyComplete() {
+        return bodyEnded || bodyBytes == bodyLength;
+    }
+
+    /** Returns whether the server still lacks what completes the request body. */
+    private boolean hasUnsentEnd() {
+        boolean lacksLastChunk = bodyLength < 0 && exchange != null && !exchange.bodyEnded;
+        return isBodyComplete() && (!unsent.isEmpty() || lacksLastChunk);
+    }
+
     /** Returns whether the server has been sent the whole request and has not responded yet. */
     boolean isServerAtWork() {
-        boolean isWritten = sending && exchange != null && exchange.pendingWrites == 0;
-        return isWritten && (bodyEnded || bodyBytes == bodyLength) && !hasResponse();
+        return isRequestWritten() && !hasResponse();
+    }
+
+    /**
+     * Returns the side that has to act next. That is the client while the response is paused, and
+     * while the server could take more of the request body.
+     */
+    Pace.Side awaitedSide() {
+        boolean awaitsClient = (paused && hasResponse()) || (!isBodyComplete() && isWritable());
+        return awaitsClient ? Pace.Side.CLIENT : Pace.Side.ORIGIN;
+    }
+
+    /** Returns whether the clients that were waiting for the response have all left. */
+    boolean isUnattended() {
+        return isUnattended || isAbandoned();
+    }
+
+    void setUnattended(boolean now) {
+        if (isUnattended != now) {
+            isUnattended = now;
+            owner.onWaitChanged();
+        }
     }
 
     /** Returns the status of the accepted response, or 0 if there is none yet. */
@@ -344,15 +404,6 @@ final class Transfer implements Slots.Holder {
      */
     boolean isHeldUp(long nanos) {
         return paused && (waitsForClient || hasLasted(pausedAtNanos + nanos));
-    }
-
-    /**
-     * Returns whether the client decides how long the attempt lasts, so that closing it would
-     * really free the origin. This is true of streams, unfinished uploads, and responses that are
-     * {@linkplain #isHeldUp held up}.
-     */
-    boolean isKeptOpen(long nanos) {
-        return exchange != null && (exchange.isStream || !bodyEnded || isHeldUp(nanos));
     }
 
     long connectedForNanos() {
@@ -416,19 +467,27 @@ final class Transfer implements Slots.Holder {
      * request headers.
      */
     void headWritten() {
+        if (!over && exchange != null) {
+            sending = true;
+            flushBody();
+            writableAgain();
+        }
+    }
+
+    /** Sends as much of the request body as the connection and the owner allow. */
+    void flushBody() {
         OriginExchange current = exchange;
-        if (over || current == null) {
+        if (current == null || !sending || (hasUnsentEnd() && !owner.admitsEndOfBody())) {
             return;
         }
-        sending = true;
         for (ByteBuf data = unsent.poll(); data != null; data = unsent.poll()) {
             send(current, data);
         }
-        if (bodyLength != 0 && bodyEnded) {
+        if (bodyEnded && !current.bodyEnded) {
             bodyStarted = true;
             current.endBody(trailers);
         }
-        writableAgain();
+        owner.onWaitChanged();
     }
 
     /**
@@ -443,11 +502,8 @@ final class Transfer implements Slots.Holder {
             data.release();
             return false;
         }
-        if (exchange != null && sending) {
-            send(exchange, data);
-        } else {
-            unsent.add(data);
-        }
+        unsent.add(data);
+        flushBody();
         return true;
     }
 
@@ -485,10 +541,7 @@ final class Transfer implements Slots.Holder {
         }
         bodyEnded = true;
         trailers = bodyTrailers;
-        if (exchange != null && sending) {
-            bodyStarted = true;
-            exchange.endBody(bodyTrailers);
-        }
+        flushBody();
         return true;
     }
 
@@ -528,6 +581,7 @@ final class Transfer implements Slots.Holder {
      */
     void writableAgain() {
         if (!bodyEnded) {
+            owner.onWaitChanged();
             loop.execute(this::notifyWritable);
         }
     }
@@ -548,6 +602,7 @@ final class Transfer implements Slots.Holder {
         if (isWanted() && paused != now) {
             paused = now;
             pausedAtNanos = exchange == null ? 0 : connectedForNanos();
+            owner.onWaitChanged();
             if (exchange != null) {
                 exchange.setReading(!now);
             }
@@ -612,6 +667,7 @@ final class Transfer implements Slots.Holder {
         // Resume last, because a stream may deliver its buffered data immediately.
         boolean wasPaused = paused;
         paused = false;
+        owner.onWaitChanged();
         if (wasPaused && exchange != null) {
             exchange.setReading(true);
         }

@@ -2,6 +2,7 @@ package io.neurocache.edge.client.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.OriginStats.Result;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -9,6 +10,7 @@ import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -48,10 +50,21 @@ class MaxRequestsTest {
             with.awaitEnd();
             return;
         }
+        if (request.target().matches("/(private|public).*")) {
+            with.pause(Duration.ofMillis(100));
+            String caching = request.target().startsWith("/private") ? "private" : "max-age=600";
+            with.send("HTTP/1.1 200 OK\r\nCache-Control: " + caching + "\r\n\r\n");
+            while (true) {
+                with.send(new byte[1 << 20]);
+            }
+        }
+        boolean isEarly = request.target().contains("early");
+        String head = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
+        with.send(isEarly ? head + "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n" : "");
         peak.accumulateAndGet(working.incrementAndGet(), Math::max);
         with.pause(Duration.ofSeconds(request.target().contains("report") ? 15 : 1));
         working.decrementAndGet();
-        with.send("HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n");
+        with.send(isEarly ? "0\r\n\r\n" : head + "Content-Length: 0\r\n\r\n");
     }
 
     @BeforeEach
@@ -273,17 +286,75 @@ class MaxRequestsTest {
         assertThat(peak).hasValue(20 / seconds);
     }
 
-    @Test
-    void streamsCountButOneClientCannotHoldAllSlotsWithThem() throws IOException {
-        configure(limited("**", 4));
-        List<Call> streams = browse(1, "events", 4);
+    @ParameterizedTest
+    @ValueSource(strings = {"events", "private", "public"})
+    void aPageOpensBesideOneClientsStreamsAndStalledDownloads(String kind) throws IOException {
+        configure(limited("**", 2));
+        List<Call> transfers = browse(1, kind, 4);
+        transfers.forEach(Call::stopReading);
+        passMillis(2500);
+
+        Call page = send(2, BROWSER, "page");
+        passMillis(1000);
+
+        assertThat(page.isDone()).isTrue();
+        assertThat(page.get().statusCode()).isEqualTo(200);
+        assertThat(edge.originStats(origin.address()).calls(Result.OVERLOADED)).isZero();
+        transfers.forEach(Call::disconnect);
+    }
+
+    /** A cacheable response is still fetched, so its request is not canceled. */
+    @ParameterizedTest
+    @CsvSource({"report, true", "report, false", "early-report, true", "early-report, false"})
+    void aRequestCountsForFiveSecondsAfterItsClientHasLeft(String name, boolean isCached) {
+        configure(limited("**", 1).with(RouteKey.CACHE, isCached));
+        Call report = send(1, BROWSER, name);
+        passMillis(1000);
+        report.disconnect();
         Call page = send(2, BROWSER, "page");
 
-        passMillis(1900);
-        assertThat(received()).doesNotContain("page");
+        passMillis(4900);
+        assertThat(received()).containsExactly(name);
+        passMillis(1200);
+
+        assertThat(received()).containsExactly(name, "page");
+        assertThat(page.isDone()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"report", "early-report"})
+    void aSharedFetchCountsWhileAnyClientWaits(String name) throws IOException {
+        configure(limited("**", 1));
+        send(1, BROWSER, name).disconnect();
+        passMillis(1000);
+        Call joined = send(2, BROWSER, name);
+        Call page = send(3, BROWSER, "page");
+
+        assertThat(page.get().statusCode()).isEqualTo(503);
+        assertThat(joined.get().statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void anEditorsWriteCountsForFiveSecondsAfterTheEditorHasLeft() throws IOException {
+        var site = new Site(List.of("127.0.0.1"), false, false, List.of(limited("**", 1)));
+        var sites = new HostMap<>(Map.of("127.0.0.1", site));
+        edge.edge().activate(new Routes(sites, List.of(), List.of()));
+        edge.begin("POST", "/report", "title=new", "Cookie", "session=1").disconnect();
+        Call page = edge.begin("/page");
+
+        passMillis(4900);
+        assertThat(received()).containsExactly("report");
 
         assertThat(page.get().statusCode()).isEqualTo(200);
-        assertThat(origin.openConnections()).isEqualTo(4);
-        streams.forEach(Call::disconnect);
+        assertThat(edge.originCalls()).as("the write is still running").isEqualTo(1);
+    }
+
+    @Test
+    void aPrefetchCountsUntilItEnds() throws IOException {
+        configure(limited("**", 1));
+        edge.edge().prefetch(List.of("early-report"));
+        passMillis(1000);
+
+        assertThat(send(1, BROWSER, "page").get().statusCode()).isEqualTo(503);
     }
 }

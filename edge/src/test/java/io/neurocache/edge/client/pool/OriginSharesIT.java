@@ -168,23 +168,6 @@ class OriginSharesIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 8})
-    void sharesMaxRequestsFairly(int callsWithoutLimit) {
-        for (int i = 0; i < callsWithoutLimit; i++) {
-            send("greedy", "/upload");
-        }
-        awaitArrived(callsWithoutLimit);
-        group = limitedTo(8, origin.address());
-        for (int i = 0; i < 9; i++) {
-            send("greedy", "/upload");
-        }
-        awaitArrived(callsWithoutLimit + 8);
-
-        assertEquals("ok", send("visitor", "/page").await().text());
-        assertEquals(1, overloaded());
-    }
-
     @Test
     void maxRequestsHoldsAcrossEventLoops() {
         var working = new AtomicInteger();
