@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what people and tools notice while scrapers flood an application, behind a node, nginx and HAProxy.
 
-    bench/flood.py [--scrapers none forged headless] [--load 4] [--seconds 180] [--fronts REGEX]
+    bench/flood.py [--scrapers none forged headless] [--load 4] [--seconds 180] [--hang-up 15] [--fronts REGEX]
 
 The application is a script whose five workers sleep instead of rendering, so all fronts can be measured at once.
 Each front has its own copy of the application and gets the same arrivals. Every visitor and every scraper has a new
@@ -281,11 +281,11 @@ class Client:
             await asyncio.sleep(int(headers["refresh"]))
 
 
-async def duration(action):
+async def duration(action, timeout=TIMEOUT_SECONDS):
     """Returns the seconds that an action takes, or infinity if it fails."""
     began = time.monotonic()
     with suppress(OSError, EOFError, asyncio.TimeoutError):
-        if await asyncio.wait_for(action, TIMEOUT_SECONDS):
+        if await asyncio.wait_for(action, timeout):
             return time.monotonic() - began
     return math.inf
 
@@ -347,7 +347,8 @@ class Traffic:
 
     async def scrape(self, _):
         scraper = Client(self.port, next(self.numbers))
-        await duration((scraper.view if self.scraper == "headless" else scraper.navigate)(self.new_page()))
+        action = scraper.view if self.scraper == "headless" else scraper.navigate
+        await duration(action(self.new_page()), self.options.hang_up)
 
 
 def measure_front(name, port, scraper, options):
@@ -369,6 +370,8 @@ def main():
     parser.add_argument("--scrapers", nargs="+", choices=scrapers, default=scrapers)
     parser.add_argument("--load", type=float, default=4, help="the scrapers' demand as a multiple of the capacity")
     parser.add_argument("--seconds", type=float, default=180, help="how long each kind of scraper is measured")
+    parser.add_argument("--hang-up", type=float, default=TIMEOUT_SECONDS, metavar="SECONDS",
+                        help="how long a scraper waits before it closes its connection")
     parser.add_argument("--port", type=int, default=31000, help="the first of the ports")
     parser.add_argument("--fronts", default="", metavar="REGEX", help="run only the matching fronts")
     parser.add_argument("--bin", type=Path, default=NEUROD.parent, help="the directory that contains neurod")
