@@ -97,9 +97,9 @@ public interface OriginCall {
 
     /**
      * Cancels the request. The listener receives no further callbacks, and an HTTP/1.1 connection
-     * is normally closed. A request that has been sent in full keeps its slot under {@code max-requests}
-     * for up to five seconds. If many requests to the origin were canceled recently, it keeps its
-     * connection until the origin responds.
+     * is normally closed. A request that has been sent in full keeps its slot under {@code
+     * max-requests} for up to five seconds. If many requests to the origin were canceled recently,
+     * it keeps its connection until the origin responds.
      */
     void cancel();
 }

@@ -30,6 +30,8 @@ public enum ResponseFraming {
 
     /** The media type of server-sent events. */
     private static final String EVENT_STREAM = "text/event-stream";
+
+    /** The start of the media types of gRPC and gRPC-Web. */
     private static final String GRPC = "application/grpc";
 
     /** The upper bound on the idle timeout that an origin can request with {@code Keep-Alive}. */

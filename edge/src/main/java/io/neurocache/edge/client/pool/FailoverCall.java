@@ -57,8 +57,8 @@ final class FailoverCall extends PooledCall {
     private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * How much of an abandoned response is read to find out when the origin has finished it. This is
-     * enough for the rest of most pages, and wastes little on a canceled download.
+     * How much of an abandoned response is read to find out when the origin has finished it. This
+     * is enough for the rest of most pages, and wastes little on a canceled download.
      */
     private static final int MAX_DISCARDED_BYTES = 256 << 10;
 

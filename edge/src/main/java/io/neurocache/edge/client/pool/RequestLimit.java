@@ -16,7 +16,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,8 @@ final class RequestLimit {
     /**
      * How many times a transfer may wait for the queue's timeout if its group is not crowded and
      * keeps getting slots. The last images of a large page need that long on a slow origin. An
-     * upload that has been sent up to its end always waits that long, because it is costly to repeat.
+     * upload that has been sent up to its end always waits that long, because it is costly to
+     * repeat.
      */
     private static final int MAX_TIMEOUTS = 3;
 

@@ -70,9 +70,7 @@ final class Transfer implements Slots.Holder {
         /** Called before the listener receives part of the body. The owner may end the call. */
         default void onData(int bytes) {}
 
-        /**
-         * Called when {@link #awaitedSide} or {@link #isUnattended} may have changed.
-         */
+        /** Called when {@link #awaitedSide} or {@link #isUnattended} may have changed. */
         default void onWaitChanged() {}
 
         /**
@@ -83,7 +81,9 @@ final class Transfer implements Slots.Holder {
             return true;
         }
 
-        /** Returns whether the attempt holds a slot of {@code max-requests} that others wait for. */
+        /**
+         * Returns whether the attempt holds a slot of {@code max-requests} that others wait for.
+         */
         default boolean keepsOthersWaiting() {
             return false;
         }

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a request holds a slot of {@code max-requests} only while the origin sets the pace. */
+/**
+ * Tests that a request holds a slot of {@code max-requests} only while the origin sets the pace.
+ */
 class LimitedSlotTest {
     private static final int MAX = 4;
 
