@@ -122,7 +122,7 @@ function LimitButton({ problem, onChosen }: LimitButtonProps) {
         title: `${siteName(site)}: ${label}`,
         effect:
             "Further requests wait in a queue in which people go before scrapers. " +
-            "WebSockets, event streams and long polls hold a slot for as long as they are open.",
+            "Long polls hold a slot for as long as they wait.",
         query: { site, set: setting },
         command: `neuroctl site set ${shellQuote(site)} ${setting}`,
     };

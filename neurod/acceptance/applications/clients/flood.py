@@ -134,8 +134,6 @@ def deployment(directory, logs):
         form_cluster(nodes)
         settings = {"origin": f"127.0.0.1:{RELAY_PORT}", "cert": str(certificate), "preset": "generic",
                     "max-requests": MAX_REQUESTS}
-        # Each signed-in browser keeps an event stream open, which would occupy a slot.
-        settings["routes"] = [{"path": "/user/events", "lift": "max-requests"}]
         for node, address in zip(nodes, ADDRESSES):
             origins = {"listen": [{"https": f"{address}:{HTTPS_PORT}"}], "sites": {"example.com": settings}}
             node.command += ["--origins", node.write("origins.yaml", origins), "--slab-size", "128m",

@@ -323,6 +323,19 @@ final class Fill implements OriginListener {
         if (state instanceof AwaitingHead awaiting) {
             awaiting.call().prioritize(waitingRequest.priority());
         }
+        reportClients();
+    }
+
+    /** Reports to the upstream call whether any client still waits for it or reads its response. */
+    private void reportClients() {
+        if (state instanceof Calling calling) {
+            boolean isRead = state instanceof Streaming it && it.response().body().hasReaders();
+            if (isRead || !waiting.isEmpty() || waiting.hasDeferred() || state instanceof Passing) {
+                calling.call().clientJoined();
+            } else {
+                calling.call().clientsLeft();
+            }
+        }
     }
 
     private void send(FetchScope chosen) {
@@ -441,6 +454,7 @@ final class Fill implements OriginListener {
             waitingRequest.retry();
         } else if (state instanceof Storing storing && storing.response().isDelivered()) {
             delivery.share(waitingRequest, storing.response(), sourceOf(storing.call()));
+            reportClients();
         } else if (isWaitingForRestart() && !waitingRequest.toFetch().terms().waitsForRestart()) {
             var failure =
                     new OriginFailure(Kind.UNREACHABLE, call().upstream(), "the origin is down");
@@ -538,6 +552,7 @@ final class Fill implements OriginListener {
         } else if (wasInitiator) {
             continueUnattended();
         }
+        reportClients();
     }
 
     /** Returns whether the fetch would take a busy origin's time although nobody waits for it. */
@@ -859,6 +874,7 @@ final class Fill implements OriginListener {
             // Resume in a separate task, because the call may deliver data synchronously.
             loop.execute(call::resume);
         }
+        reportClients();
         if (response.body().hasReaders()) {
             return;
         }

@@ -13,6 +13,7 @@ public abstract class ForwardingCall implements OriginCall {
     private String lastUpstream = "";
     private boolean isPaused;
     private boolean waitsForClient;
+    private boolean isUnattended;
     private @Nullable Priority priority;
 
     /** Creates a call that has no delegate yet. */
@@ -27,6 +28,9 @@ public abstract class ForwardingCall implements OriginCall {
         }
         if (next != null && waitsForClient) {
             next.waitForClient();
+        }
+        if (next != null && isUnattended) {
+            next.clientsLeft();
         }
         if (next != null && priority != null) {
             next.prioritize(priority);
@@ -54,6 +58,22 @@ public abstract class ForwardingCall implements OriginCall {
         waitsForClient = true;
         if (target != null) {
             target.waitForClient();
+        }
+    }
+
+    @Override
+    public final void clientsLeft() {
+        isUnattended = true;
+        if (target != null) {
+            target.clientsLeft();
+        }
+    }
+
+    @Override
+    public final void clientJoined() {
+        isUnattended = false;
+        if (target != null) {
+            target.clientJoined();
         }
     }
 

@@ -78,7 +78,7 @@ final class FloodCheck {
                 site,
                 "The origin of %s gets more requests than it can serve."
                         .formatted(HostMap.inWords(site)),
-                "Limit its concurrent requests, so that people go before scrapers. The best value is the number of the application's workers, divided among the nodes. Exempt the paths of WebSockets, event streams and long polls with lift=max-requests, because they hold a slot while they are open. To start with an estimate, run: neuroctl site set '%s' max-requests=%d"
+                "Limit its concurrent requests, so that people go before scrapers. The best value is the number of the application's workers, divided among the nodes. Exempt the paths of long polls with lift=max-requests, because they hold a slot while they wait. To start with an estimate, run: neuroctl site set '%s' max-requests=%d"
                         .formatted(site, limit));
     }
 
