@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BucketSiteTest {
     private static final String FOLDER = "/bucket/site";
     private static final String APPLICATION = "not-found: /index.html 200";
+    private static final String SCRIPT = "<?php $password = 'example';";
+    private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
 
     @TempDir Path folder;
 
@@ -41,6 +45,7 @@ class BucketSiteTest {
                             "/404.html",
                             "sorry"));
     private final Map<String, String> types = new ConcurrentHashMap<>();
+    private volatile boolean hasRanges = true;
     private volatile String missing = error(403, "AccessDenied");
     private final FakeOrigin bucket =
             FakeOrigin.inMemory(
@@ -93,7 +98,23 @@ class BucketSiteTest {
         String known = request.field("If-None-Match");
         boolean isUnchanged =
                 known == null ? request.field("If-Modified-Since") != null : known.equals(tag);
-        return isUnchanged ? response(304, headers, "") : response(200, headers, body);
+        if (isUnchanged) {
+            return response(304, headers, "");
+        }
+        Matcher range = RANGE.matcher(String.valueOf(request.field("Range")));
+        return hasRanges && range.matches()
+                ? part(range, headers, body)
+                : response(200, headers, body);
+    }
+
+    private static String part(Matcher range, String headers, String body) {
+        int first = Integer.parseInt(range.group(1));
+        int end = Math.min(Integer.parseInt(range.group(2)) + 1, body.length());
+        if (first >= end) {
+            return error(416, "InvalidRange");
+        }
+        String position = "Content-Range: bytes %d-%d/%d".formatted(first, end - 1, body.length());
+        return response(206, FakeOrigin.lines(headers, position), body.substring(first, end));
     }
 
     private static String error(int status, String code) {
@@ -403,6 +424,64 @@ class BucketSiteTest {
         get(path);
         rig.pass(Duration.ofMinutes(11));
         assertThat(rig.get(path).headers().firstValue("Content-Type")).hasValue(served);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/wp-config.php, /wp-config.php",
+        "/wp-config.php, /wp-config.php?a.css",
+        "/wp-config.php, /wp-config%2Ep%68p",
+        "/wp-config.php, /wp-config.php%3F.css",
+        "/a/B.PHP, /a%2FB.PHP",
+        "/a.phtml, /a.phtml",
+        "/a.php.bak, /a.php.bak",
+        "/a.php~, /a.php~"
+    })
+    void aScriptIsNotRequestedHoweverItsNameIsWritten(String key, String target) throws Exception {
+        files.put(key, "no tag");
+        assertThat(get(target)).isEqualTo("404 sorry");
+        rig.edge().activate(site("not-found: off, cache: off"));
+        assertThat(get(target)).isEqualTo("404 Not found.");
+        assertThat(bucket.requests()).noneMatch(request -> request.target().equals(FOLDER + key));
+    }
+
+    @Test
+    void aPageOrFolderThatIsNamedAfterAScriptIsServed() throws IOException {
+        files.putAll(Map.of("/intro.php.html", "intro", "/index.php/a/index.html", "a"));
+        assertThat(List.of(get("/intro.php.html"), get("/index.php/a/")))
+                .containsExactly("200 intro", "200 a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on, 0, true", "on, 9000, true", "off, 9000, true", "off, 9000, false"})
+    void aScriptUnderAnotherNameIsRecognizedByItsStart(String cache, int padding, boolean ranges)
+            throws Exception {
+        rig.edge().activate(site("cache: " + cache));
+        hasRanges = ranges;
+        files.put("/wp-config.bak", SCRIPT + " ".repeat(padding));
+        for (String range : List.of("bytes=5-30", "bytes=0-1", "bytes=0-500")) {
+            assertThat(get("/wp-config.bak", "Range", range)).isEqualTo("404 sorry");
+            purge("/wp-config.bak");
+        }
+        assertThat(rig.send("HEAD", "/wp-config.bak", "").statusCode()).isEqualTo(404);
+        assertThat(get("/wp-config.bak", "Accept-Encoding", "gzip")).isEqualTo("404 sorry");
+        assertThat(bucket.requests())
+                .filteredOn(request -> request.target().endsWith(".bak"))
+                .allMatch(request -> request.field("Accept-Encoding") == null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 128, 129, 100_000})
+    void aFileOfUnknownTypeArrivesWholeAndCostsOneRequest(int length) throws Exception {
+        String content = "0123456789".repeat(10_000).substring(0, length);
+        files.put("/data", content);
+        assertThat(get("/data")).isEqualTo("200 " + content);
+        assertThat(bucket.requests()).hasSize(1);
+
+        rig.edge().activate(site("cache: off"));
+        assertThat(get("/data", "Range", "bytes=2-4")).startsWith(length == 0 ? "416" : "206 234");
+        assertThat(bucket.connections()).isEqualTo(1);
+        assertThat(rig.send("HEAD", "/data", "").statusCode()).isEqualTo(200);
     }
 
     @Test

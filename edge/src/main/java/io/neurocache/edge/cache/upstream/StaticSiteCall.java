@@ -136,6 +136,10 @@ final class StaticSiteCall extends ForwardingCall {
         forwardTo(new Attempt(step, head).call);
     }
 
+    private OriginCall ask(RequestHead head, OriginListener receiver) {
+        return upstreams.send(loop, group, head, 0, caller, receiver);
+    }
+
     /** Takes the next step after a file was not found. */
     private void tryNext(Step failed, Fields ofError) {
         if (failed == Step.FILE && mayOmitExtension()) {
@@ -234,7 +238,10 @@ final class StaticSiteCall extends ForwardingCall {
         Attempt(Step step, RequestHead head) {
             this.step = step;
             this.file = head.target();
-            this.call = upstreams.send(loop, group, head, 0, caller, this);
+            this.call =
+                    isBucket && head.isRead()
+                            ? new BucketFileCall(loop, StaticSiteCall.this::ask, this).start(head)
+                            : ask(head, this);
         }
 
         @Override

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the source code of PHP scripts. The node cannot run them, and they often contain
- * passwords, so a directory treats them as missing.
+ * passwords, so directories and buckets treat them as missing.
  */
-final class PhpSource {
+public final class PhpSource {
     /** How much of a file is searched for the tag with which a script starts. */
-    static final int START_BYTES = 128;
+    public static final int START_BYTES = 128;
 
     /** Matches that tag, which may follow a byte order mark, a shebang line or blank lines. */
     private static final Pattern START =
@@ -30,7 +30,7 @@ final class PhpSource {
     private PhpSource() {}
 
     /** Returns whether a file's name is that of a script, or of a backup or archive of one. */
-    static boolean isName(String name) {
+    public static boolean isName(String name) {
         if (!EXTENSION.matcher(name).find()) {
             return false;
         }
@@ -42,13 +42,13 @@ final class PhpSource {
      * Returns whether a file needs the check in {@link #isStart}, because it is plain text or has
      * an unknown type. That check finds Drupal's modules and copies such as {@code wp-config.bak}.
      */
-    static boolean needsReading(String name) {
+    public static boolean needsReading(String name) {
         String type = typeOf(name);
         return type == null || type.equals("text/plain");
     }
 
     /** Returns whether the first {@link #START_BYTES} of a file are those of a script. */
-    static boolean isStart(ByteBuf start) {
+    public static boolean isStart(ByteBuf start) {
         return START.matcher(start.toString(StandardCharsets.ISO_8859_1)).lookingAt();
     }
 
