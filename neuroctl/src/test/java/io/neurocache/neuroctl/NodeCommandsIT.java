@@ -395,7 +395,7 @@ class NodeCommandsIT {
                         "/health",
                         "/admin/purge?prefix=img%2F",
                         "/health",
-                        "/admin/purge?all=true",
+                        "/admin/purge?prefix=https%3A%2F%2F*",
                         "/health",
                         "/admin/purge?key=a",
                         "/admin/purge?key=b+c"),
@@ -410,10 +410,39 @@ class NodeCommandsIT {
         assertEquals(2, run("cache", "purge", "--all"), "n2 may have objects");
         pages.put("/admin/purge", "{\"objects\":100000,\"complete\":false}");
         assertEquals(0, run("cache", "purge", "--all", "--yes"));
-        assertEquals("{\"soft\":false,\"all\":true}", bodies.getLast());
+        assertEquals("{\"soft\":false,\"prefix\":\"https://*\"}", bodies.getLast());
         assertThat(err.toString(UTF_8))
                 .as(err::toString)
                 .endsWith("purged on all nodes: at least 100000 objects\n");
+    }
+
+    @Test
+    void purgingAllDeletesUploadsOnlyIfAskedTo() {
+        pages.put("/purge", "{\"index\":17}");
+        pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
+        assertEquals(2, run("cache", "purge", "--all", "--soft"));
+        assertThat(err.toString(UTF_8)).contains("uploads would be kept").doesNotContain("deleted");
+        assertEquals(2, run("cache", "purge", "--all", "--uploads"));
+        assertThat(err.toString(UTF_8)).contains("including all uploads");
+        assertEquals("/admin/purge?all=true", targets.getLast());
+        assertEquals(2, run("cache", "purge", "--uploads", "--yes"));
+        assertEquals(2, run("cache", "purge", "--prefix", "a/", "--uploads", "--yes"));
+        assertThat(targets).doesNotContain("/purge");
+
+        assertEquals(0, run("cache", "purge", "--all", "--uploads", "--yes"));
+        assertEquals("{\"soft\":false,\"all\":true}", bodies.getLast());
+    }
+
+    @Test
+    void aListThatIsTypedAsOneTagIsNotPurgedInSilence() {
+        pages.put("/purge", "{\"index\":17}");
+        assertEquals(2, run("cache", "purge", "--tag", "a", "--tag", "b,c"));
+        assertThat(err.toString(UTF_8)).contains("\"b,c\"", "--tag product-17 --tag shoes");
+        assertThat(targets).isEmpty();
+
+        assertEquals(0, run("cache", "purge", "--tag", "red shoes"));
+        assertThat(err.toString(UTF_8)).contains("warning: \"red shoes\" counts as one tag");
+        assertEquals("{\"soft\":false,\"tags\":[\"red shoes\"]}", bodies.getLast());
     }
 
     @Test

@@ -35,6 +35,12 @@ import picocli.CommandLine.Parameters;
         })
 @Action.Timeout("15s") // Lets the node time out first and report what went wrong.
 public final class CachePurgeCommand implements Action.OnEdge {
+    /** The prefix that matches everything of every site, but no object under {@code /cache/}. */
+    private static final String ALL_SITES = "https://*";
+
+    private static final String SEVERAL_TAGS =
+            "to purge several tags, repeat the option, as in --tag product-17 --tag shoes";
+
     @Parameters(
             paramLabel = "KEY",
             description = "Page URL or path, or the key of an object under /cache/.")
@@ -62,14 +68,21 @@ public final class CachePurgeCommand implements Action.OnEdge {
             description = "Purge a site's pages, but keep its static files for open tabs.")
     List<String> sites = List.of();
 
-    @Option(names = "--all", description = "Purge all objects. Asks for confirmation.")
+    @Option(
+            names = "--all",
+            description = "Purge all sites, but keep the uploads. Asks for confirmation.")
     boolean isAll;
+
+    @Option(
+            names = "--uploads",
+            description = "With --all, also delete the uploads, which cannot be fetched again.")
+    boolean includesUploads;
 
     @Option(
             names = "--soft",
             description =
-                    "Mark the objects as stale instead of removing them. Uploads are still"
-                            + " removed.")
+                    "Mark the objects as stale instead of removing them. Matching uploads are"
+                            + " still removed.")
     boolean isSoft;
 
     @Option(names = "--dry-run", description = "Count the matching objects without purging them.")
@@ -91,6 +104,7 @@ public final class CachePurgeCommand implements Action.OnEdge {
 
     @Override
     public void run(Io io) throws IOException {
+        checkTags(io);
         OnlySite site = new OnlySite(io);
         keys = site.complete(keys);
         prefixes = site.complete(prefixes);
@@ -120,6 +134,25 @@ public final class CachePurgeCommand implements Action.OnEdge {
         }
     }
 
+    /**
+     * Rejects a list that was typed as one tag, because its purge would succeed without matching
+     * anything. A space only causes a warning, because {@code Cache-Tag} allows it inside a tag.
+     */
+    private void checkTags(Io io) throws IOException {
+        for (String tag : tags) {
+            if (tag.contains(",")) {
+                throw CommandException.usage(
+                        "no response can have the tag \""
+                                + tag
+                                + "\", because commas separate tags",
+                        SEVERAL_TAGS);
+            }
+            if (tag.strip().contains(" ")) {
+                io.warn("\"" + tag + "\" counts as one tag; " + SEVERAL_TAGS);
+            }
+        }
+    }
+
     /** Checks that the options specify exactly one kind of target, and returns the request body. */
     private Map<String, @Nullable Object> request() throws CommandException {
         Map<String, @Nullable Object> request = new LinkedHashMap<>(Map.of("soft", isSoft));
@@ -135,6 +168,15 @@ public final class CachePurgeCommand implements Action.OnEdge {
                     "cache purge requires exactly one of KEY..., --tag T, --prefix P, --pages URL"
                             + " or --all");
         }
+        if (includesUploads && !isAll) {
+            throw CommandException.usage(
+                    "--uploads can only be used with --all",
+                    "to delete some of the uploads, name them with KEY, --tag or --prefix");
+        }
+        if (isAll && !includesUploads) {
+            request.remove("all");
+            request.put("prefix", ALL_SITES);
+        }
         return request;
     }
 
@@ -149,11 +191,18 @@ public final class CachePurgeCommand implements Action.OnEdge {
             io.confirm(
                     (count == null ? "all matching objects" : count)
                             + " would be purged on all nodes"
-                            + (isSoft
-                                    ? ", and any that were stored with cache put would be deleted"
-                                    : ""));
+                            + effectOnUploads());
         }
         return count == null ? "; a token is required to count the objects" : ": " + count;
+    }
+
+    private String effectOnUploads() {
+        if (isAll) {
+            return includesUploads
+                    ? ", including all uploads, which cannot be fetched again"
+                    : ", but uploads would be kept";
+        }
+        return isSoft ? ", and any that were stored with cache put would be deleted" : "";
     }
 
     /**
@@ -177,10 +226,14 @@ public final class CachePurgeCommand implements Action.OnEdge {
                     "objects cannot be counted by tag or with --pages",
                     "to purge the objects, run the command without --dry-run");
         }
-        String parameter = isAll ? "all" : keys.isEmpty() ? "prefix" : "key";
+        String parameter = includesUploads ? "all" : keys.isEmpty() ? "prefix" : "key";
+        List<String> values = keys.isEmpty() ? prefixes : keys;
+        if (isAll) {
+            values = List.of(includesUploads ? "true" : ALL_SITES);
+        }
         EdgeClient client = io.edgeForWrites();
         Count sum = new Count(0, true);
-        for (String value : isAll ? List.of("true") : keys.isEmpty() ? prefixes : keys) {
+        for (String value : values) {
             String path = EdgeClient.query("/admin/purge", parameter, value);
             AdminReply.PurgeCount count = client.json(path, AdminReply.PurgeCount.class);
             io.warnOfMissing(count.missingNodes());

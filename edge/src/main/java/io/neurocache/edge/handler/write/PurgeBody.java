@@ -144,11 +144,13 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
                     CacheTag.isValid(text),
                     field,
                     "contains an invalid character: use printable ASCII");
-            if (!text.equals(text.strip()) || (text.contains(",") && text.contains(" "))) {
+            // A comma separates tags in every header, but Cache-Tag allows spaces inside a tag.
+            if (!text.equals(text.strip()) || text.contains(",")) {
                 throw new IllegalArgumentException(
                         "No response can have the tag \""
                                 + printable(text)
-                                + "\": list each tag separately, without surrounding spaces.");
+                                + "\": list each tag separately and without surrounding spaces, as"
+                                + " in \"tags\":[\"product-17\",\"shoes\"].");
             }
         }
         return text;

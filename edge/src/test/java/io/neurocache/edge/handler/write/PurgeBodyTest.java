@@ -117,6 +117,16 @@ class PurgeBodyTest {
     }
 
     @Test
+    void onlyATagThatNoResponseCanHaveIsRejected() {
+        for (String tag : List.of("a,b", "a, b", "a,", " a", "a ")) {
+            assertThat(rejected("{\"tags\":[\"" + tag + "\"]}"))
+                    .contains("\"" + tag + "\"", "[\"product-17\",\"shoes\"]");
+        }
+        assertThat(accepted("{\"tags\":[\"red shoes\",\"a|b\"]}").names())
+                .containsExactly("red shoes", "a|b");
+    }
+
+    @Test
     void limitsAreEnforced() {
         String most = String.join(",", Collections.nCopies(1000, "\"k\""));
         assertEquals(1000, accepted("{\"keys\":[" + most + "]}").names().size());
