@@ -291,18 +291,28 @@ public final class EdgeHandler implements ExchangeHandler {
         }
         switch (request.method()) {
             case "GET", "HEAD" -> readObject(exchange, key);
-            case "PUT" -> {
-                if (!isDenied(exchange, accessControl.checkObject(request, key))) {
-                    objectApi.put(exchange, key);
-                }
-            }
-            case "DELETE" -> {
-                if (!isDenied(exchange, accessControl.checkObject(request, key))) {
-                    objectApi.delete(exchange, key);
-                }
-            }
+            case "PUT" -> writeObject(exchange, key, () -> objectApi.put(exchange, key));
+            case "DELETE" -> writeObject(exchange, key, () -> objectApi.delete(exchange, key));
             case "OPTIONS" -> responses.empty(exchange, 204, ALLOW);
             default -> responses.text(exchange, 405, "Use one of " + OBJECT_METHODS + ".", ALLOW);
+        }
+    }
+
+    /** Runs a PUT or DELETE if the client's credential, or else its user, permits it. */
+    private void writeObject(Exchange exchange, String key, Runnable write) {
+        RequestHead request = exchange.request();
+        if (accessControl.dependsOnOwner(request, key)) {
+            objectApi
+                    .writers()
+                    .find(
+                            exchange,
+                            owner -> {
+                                if (!isDenied(exchange, AccessControl.checkOwner(owner, request))) {
+                                    write.run();
+                                }
+                            });
+        } else if (!isDenied(exchange, accessControl.checkObject(request, key))) {
+            write.run();
         }
     }
 

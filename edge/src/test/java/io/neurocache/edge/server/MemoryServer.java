@@ -2,6 +2,8 @@ package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.handler.access.KnownOwners;
+import io.neurocache.edge.handler.access.SocketOwner;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
@@ -24,8 +26,9 @@ public final class MemoryServer {
         context.stopTicks();
     }
 
-    /** Serves a registered channel as if it were a loopback connection. */
+    /** Serves a registered channel as if the node's own user had connected on loopback. */
     public void accept(Channel channel) {
+        KnownOwners.set(channel, SocketOwner.TRUSTED);
         var guard = new TcpGuard(context, channel, InetAddress.getLoopbackAddress());
         channel.pipeline().addLast(guard, guard.turns);
         Http1Connection.addTo(new PortUnification(context, channel).client(false));

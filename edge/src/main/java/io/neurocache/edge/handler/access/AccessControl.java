@@ -4,6 +4,7 @@ import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Visitor;
 import java.net.InetAddress;
@@ -21,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request is authorized by a bearer token with a sufficient {@link Scope}, or by a {@linkplain
  * BrowserSessions browser session} that was started with such a token. A session never authorizes a
- * cross-site write. The node does not try to determine which user or program sent a request.
+ * cross-site write.
  *
- * <p>If the node listens only on loopback, every client also has the {@link LoopbackRight}s. These
- * rights are withheld if a header such as {@code Via} or {@code X-Forwarded-For} shows that a proxy
- * forwarded the request, or if {@code Origin} indicates a cross-site write. To prevent DNS
- * rebinding, they are also withheld if the requested host is not a loopback name.
+ * <p>If the node listens only on loopback, a request without a credential has the {@link
+ * LoopbackRight}s, and may write uploads if its {@link SocketOwner} is trusted. A request with a
+ * credential has only the rights of that credential, and therefore none if it is invalid. Loopback
+ * rights are also withheld if a header such as {@code Via} or {@code X-Forwarded-For} shows that a
+ * proxy forwarded the request, or if {@code Origin} indicates a cross-site write. To prevent DNS
+ * rebinding, they are withheld if the requested host is not a loopback name.
  *
  * <p>For objects under {@code /cache/}, a token may also be sent as a Basic password, which is all
  * that many build tools support. Browsers are excluded from this, because they remember a password
@@ -112,6 +115,24 @@ public final class AccessControl {
                                 + "\", or send a token.",
                         Fields.EMPTY);
 
+        private static final Denial TOO_MANY_LOOKUPS =
+                new Denial(
+                        503,
+                        "Too many local clients are waiting to be identified. Try again, or send a"
+                                + " token.",
+                        Fields.of("Retry-After", "1"));
+
+        /** Returns a denial that explains why a local client needs a token to write an upload. */
+        private static Denial notOwner(String reason, RequestHead request) {
+            String message =
+                    "Only the node's own user and root may write uploads without a token, "
+                            + reason
+                            + ". Create a token with \"neuroctl token create --scope upload\","
+                            + " and send it as Authorization: Bearer TOKEN.";
+            Denial challenge = isFromBrowser(request) ? UNAUTHORIZED : NO_TOKEN_OR_PASSWORD;
+            return new Denial(401, message, challenge.fields());
+        }
+
         private static Denial outside(ObjectGrant grant) {
             String message =
                     "This token can only %s objects whose path starts with /cache/%s."
@@ -188,7 +209,8 @@ public final class AccessControl {
 
     /**
      * Checks whether a request may upload or delete an object under {@code /cache/}, or read an
-     * object that is private.
+     * object that is private. If the request {@link #dependsOnOwner}, use {@link #checkOwner}
+     * instead.
      *
      * @return null if the request is allowed, or else the reason for the denial
      */
@@ -208,12 +230,45 @@ public final class AccessControl {
         @Nullable Denial denial =
                 switch (request.method()) {
                     case "GET", "HEAD" -> check(Scope.READ, asBearer);
-                    case "DELETE" -> check(LoopbackRight.PURGE, asBearer);
-                    default -> check(LoopbackRight.UPLOAD, asBearer);
+                    case "DELETE" ->
+                            CacheKey.isPage(key)
+                                    ? check(LoopbackRight.PURGE, asBearer)
+                                    : check(Scope.PURGE, asBearer);
+                    default -> check(Scope.ADMIN, asBearer);
                 };
         return Denial.UNAUTHORIZED.equals(denial) && !isFromBrowser(request)
                 ? Denial.NO_TOKEN_OR_PASSWORD
                 : denial;
+    }
+
+    /**
+     * Returns whether a PUT or DELETE under {@code /cache/} is allowed if the right user has sent
+     * it. Deleting a site's page is a purge, which any local user may request.
+     */
+    public boolean dependsOnOwner(RequestHead request, String key) {
+        return hasLoopbackRights(request) && !CacheKey.isPage(key);
+    }
+
+    /**
+     * Checks a request that {@link #dependsOnOwner}.
+     *
+     * @return null if the request is allowed, or else the reason for the denial
+     */
+    public static @Nullable Denial checkOwner(SocketOwner owner, RequestHead request) {
+        return switch (owner) {
+            case TRUSTED -> null;
+            case OTHER_USER -> Denial.notOwner("but another user sent this request", request);
+            case CLOSED ->
+                    Denial.notOwner(
+                            "and only while they keep the connection open in both directions",
+                            request);
+            case UNKNOWN ->
+                    Denial.notOwner(
+                            "and the node can identify them only over HTTP/1.1 or HTTP/2, and only"
+                                    + " if it can read /proc/net/tcp",
+                            request);
+            case BUSY -> Denial.TOO_MANY_LOOKUPS;
+        };
     }
 
     /** Returns the token in a request for an object, or null if it has none that may be used. */
@@ -231,6 +286,8 @@ public final class AccessControl {
 
     private boolean hasLoopbackRights(RequestHead request) {
         return isLoopbackOnly
+                && !request.fields().contains("Authorization")
+                && !BrowserSessions.isPresented(request)
                 && isDirect(request)
                 && isLoopbackHost(request.authority())
                 && isFromOwnPage(request)
@@ -374,6 +431,26 @@ public final class AccessControl {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns whether a request presents a NeuroCache token or a dashboard session, whether or not
+     * it is valid. An application's own password does not count.
+     */
+    public boolean hasCredential(RequestHead request) {
+        return hasToken(request) || BrowserSessions.isPresented(request);
+    }
+
+    /**
+     * Returns the request without an application's own password, which a plugin may send with every
+     * request to its site. A bearer token is kept, because it may be a mistyped token of the node.
+     */
+    public RequestHead withoutForeignPassword(RequestHead request) {
+        boolean mayBeToken =
+                hasToken(request)
+                        || request.fields().all("Authorization").stream()
+                                .anyMatch(value -> bearer(value) != null);
+        return mayBeToken ? request : request.without("Authorization");
     }
 
     private boolean isToken(@Nullable String secret) {

@@ -218,6 +218,16 @@ public final class BrowserSessions {
         return session == null ? null : session.token();
     }
 
+    /**
+     * Returns whether a request presents a session, whether or not it is valid. The cookie alone
+     * does not count in a read, because a browser also sends it when its user opens {@code
+     * /metrics}.
+     */
+    static boolean isPresented(RequestHead request) {
+        return request.fields().contains(SessionCookie.KEY_FIELD)
+                || (!request.isRead() && !cookieOf(request).isEmpty());
+    }
+
     private @Nullable Session find(RequestHead request) {
         Matcher cookie = COOKIE.matcher(cookieOf(request));
         if (!cookie.matches()) {

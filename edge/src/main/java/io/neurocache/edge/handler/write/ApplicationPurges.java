@@ -5,7 +5,9 @@ import static io.neurocache.edge.http.rules.PurgeDialects.TABLE;
 import io.netty.util.NetUtil;
 import io.neurocache.base.Pace;
 import io.neurocache.edge.handler.access.AccessControl;
+import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.handler.access.LoopbackRight;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
@@ -22,6 +24,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the purge requests that applications send to a site's URLs. It authorizes each request,
@@ -69,12 +72,14 @@ public final class ApplicationPurges {
         RequestHead request = exchange.request();
         InetAddress client = exchange.visitor().address();
         // Some dialects use headers, such as X-Host, that would otherwise indicate a proxy.
-        RequestHead plain =
-                request.withFields(
-                        request.fields().without(field -> TABLE.ofHeader(field.name()) != null));
+        Fields fields = request.fields().without(field -> TABLE.ofHeader(field.name()) != null);
+        RequestHead plain = accessControl.withoutForeignPassword(request.withFields(fields));
         boolean isOperator = accessControl.check(LoopbackRight.PURGE, plain) == null;
         var scope = new PurgeScope(routes, request, client, isOperator);
-        if (!isOperator && !isFromKnownAddress(exchange, plain)) {
+        AccessControl.Denial denial = checkCredential(exchange);
+        if (denial != null) {
+            refuse(exchange, denial, mayBeApplication(client, routes));
+        } else if (!isOperator && !isFromKnownAddress(exchange, plain)) {
             refuse(exchange, unknownSender(), scope.isPermitted());
         } else if (!scope.isPermitted() && !scope.isOneLocalPage()) {
             refuse(exchange, scope.notListed(), mayBeApplication(client, routes));
@@ -95,6 +100,16 @@ public final class ApplicationPurges {
                 refuse(exchange, e, true);
             }
         }
+    }
+
+    /**
+     * Returns why a request's credential may not purge, or null if it may or if there is none. Such
+     * a request cannot fall back on the rights of its address.
+     */
+    private AccessControl.@Nullable Denial checkCredential(Exchange exchange) {
+        // The token has been removed from a GET, which could have been meant for the origin.
+        RequestHead sent = exchange.sent();
+        return accessControl.hasCredential(sent) ? accessControl.check(Scope.PURGE, sent) : null;
     }
 
     /**
@@ -129,13 +144,15 @@ public final class ApplicationPurges {
      * Handles a request for which {@link #isPurgeByGet} returned true.
      *
      * @param serve sends the page if the request is a refresh. It runs on the exchange's event loop
-     *     after the purge, even if the purge fails, because the client may be a health check or a
-     *     renderer that only wants the page.
+     *     after the purge, even if the purge fails or the client's token may not purge, because the
+     *     client may be a health check or a renderer that only wants the page.
      */
     public void purgeByGet(Exchange exchange, Routes routes, Runnable serve) {
         RequestHead request = exchange.request();
         if (TABLE.ofRequestLine(request) != null) {
             purge(exchange, routes);
+        } else if (checkCredential(exchange) != null) {
+            serve.run();
         } else {
             objectApi.purgeThen(exchange, PurgeScope.ofOwnUrl(request), serve);
         }
@@ -192,14 +209,25 @@ public final class ApplicationPurges {
                                                 origin.host())));
     }
 
+    private void refuse(Exchange exchange, AccessControl.Denial denial, boolean isReported) {
+        String hint = "To get a token that may purge, run \"neuroctl token create --scope purge\".";
+        var refusal = new PurgeRefusedException(denial.status(), denial.message(), hint);
+        refuse(exchange, refusal, denial.fields(), isReported);
+    }
+
     private void refuse(Exchange exchange, PurgeRefusedException refusal, boolean isReported) {
+        refuse(exchange, refusal, Fields.EMPTY, isReported);
+    }
+
+    private void refuse(
+            Exchange exchange, PurgeRefusedException refusal, Fields fields, boolean isReported) {
         String reason = String.valueOf(refusal.getMessage());
         if (isReported) {
             String client = NetUtil.toAddressString(exchange.visitor().address());
             refused.add(new RefusedPurges.Refusal(client, reason, refusal.hint));
         }
-        responses.text(
-                exchange, refusal.status, "Nothing was purged. " + reason + " " + refusal.hint);
+        String text = "Nothing was purged. " + reason + " " + refusal.hint;
+        responses.text(exchange, refusal.status, text, fields);
     }
 
     /** Describes what was purged, so that the sender can see how its request was interpreted. */

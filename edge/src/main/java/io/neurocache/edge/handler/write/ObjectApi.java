@@ -3,6 +3,7 @@ package io.neurocache.edge.handler.write;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.handler.access.SocketOwners;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.rules.CacheGroups;
@@ -62,6 +63,7 @@ public final class ObjectApi {
     private final Invalidator invalidator;
     private final Supplier<NameParser> names;
     private final SyntheticResponses responses;
+    private final SocketOwners writers;
     private final WriteGate gate;
     private final WriteReplies replies;
     private final UploadCopies.Factory copies;
@@ -87,6 +89,7 @@ public final class ObjectApi {
         this.names = names;
         this.responses = responses;
         this.maxBodyBytes = objects.store().maxBodyBytes(context.limits());
+        this.writers = new SocketOwners(context.environment());
         this.gate = new WriteGate(context, objects, upstreams, responses);
         this.replies = new WriteReplies(context, names, responses);
 
@@ -102,6 +105,11 @@ public final class ObjectApi {
                         new PutHandler(
                                 context, store, staged, resolver, gate, replies, responses, copies,
                                 exchange, key);
+    }
+
+    /** Returns the lookup that identifies the local users who write without a credential. */
+    public SocketOwners writers() {
+        return writers;
     }
 
     /**

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,17 +44,23 @@ class AccessControlTest {
     /** Checks a request. A remote client implies that the node listens on more than loopback. */
     private static int check(
             AccessControl accessControl, Scope scope, RequestHead request, InetAddress remote) {
-        LoopbackRight right =
-                switch (scope) {
-                    case READ -> LoopbackRight.METRICS;
-                    case PURGE -> LoopbackRight.PURGE;
-                    case ADMIN -> LoopbackRight.UPLOAD;
-                };
         AccessControl.Denial denial =
                 remote.isLoopbackAddress()
-                        ? accessControl.check(right, request)
+                        ? checkOwnUser(accessControl, scope, request)
                         : accessControl.check(scope, request);
         return denial == null ? ALLOWED : denial.status();
+    }
+
+    private static AccessControl.@Nullable Denial checkOwnUser(
+            AccessControl accessControl, Scope scope, RequestHead request) {
+        return switch (scope) {
+            case READ -> accessControl.check(LoopbackRight.METRICS, request);
+            case PURGE -> accessControl.check(LoopbackRight.PURGE, request);
+            case ADMIN ->
+                    accessControl.dependsOnOwner(request, "a")
+                            ? AccessControl.checkOwner(SocketOwner.TRUSTED, request)
+                            : accessControl.check(scope, request);
+        };
     }
 
     private int mayWrite(RequestHead request, InetAddress remote) {
@@ -125,6 +132,27 @@ class AccessControlTest {
         RequestHead request = request("localhost", name, value);
 
         assertEquals(UNAUTHORIZED, mayWrite(request, address("127.0.0.1")));
+    }
+
+    @Test
+    void aWrongCredentialLosesTheMetricsButAnOldCookieAloneDoesNot() throws Exception {
+        InetAddress local = address("127.0.0.1");
+        RequestHead wrong = request("localhost", "Authorization", "Bearer wrong");
+        assertEquals(UNAUTHORIZED, mayRead(wrong, local));
+        RequestHead ended = request("localhost", SessionCookie.KEY_FIELD, "old");
+        assertEquals(UNAUTHORIZED, mayRead(ended, local));
+        RequestHead typed = request("localhost:1", "Cookie", SessionCookie.PREFIX + "1=old");
+        assertEquals(ALLOWED, mayRead(typed, local));
+    }
+
+    @Test
+    void aLocalSessionHasOnlyTheRightsOfItsToken() throws Exception {
+        String cookie = cookieOf(accessControl.startSession(withCodeOf(linkOfReader()), false));
+        RequestHead request = request("localhost", "Cookie", cookie, SessionCookie.KEY_FIELD, key);
+        InetAddress local = address("127.0.0.1");
+        assertEquals(ALLOWED, mayRead(request, local));
+        assertEquals(403, check(accessControl, Scope.PURGE, request, local));
+        assertEquals(403, mayWrite(request, local));
     }
 
     @Test
