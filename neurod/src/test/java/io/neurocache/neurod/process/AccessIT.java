@@ -194,7 +194,8 @@ class AccessIT {
                             || (!scope.isEmpty()
                                     && SCOPES.indexOf(scope) >= SCOPES.indexOf(needed));
             assertAllowed(
-                    isAllowed || OPEN_TO_LOOPBACK.contains(method + " " + path),
+                    isAllowed
+                            || (scope.isEmpty() && OPEN_TO_LOOPBACK.contains(method + " " + path)),
                     status(method, path, false, scope),
                     "here with " + scope);
             int status = status(method, path, true, scope);

@@ -14,7 +14,6 @@ import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.URI;
@@ -105,7 +104,7 @@ class SocketOwnersIT {
                 Socket mapped = connect(server);
                 SocketChannel ipv4 = SocketChannel.open(StandardProtocolFamily.INET);
                 Socket late = connect(server)) {
-            ipv4.connect(new InetSocketAddress("127.0.0.1", server.address().getPort()));
+            ipv4.connect(server.address());
             send(mapped);
             send(ipv4.socket());
             send(late);

@@ -33,8 +33,9 @@ class SocketTablesTest {
     }
 
     private void runAs(int user) throws IOException {
-        String status = "Name:\tjava\nUid:\t7\t%1$d\t%1$d\t%1$d\nGid:\t33\t33\t33\t33\n";
-        Files.writeString(process.resolve("status"), status.formatted(user));
+        Files.writeString(
+                process.resolve("status"),
+                "Name:\tjava\nUid:\t7\t%1$d\t%1$d\t%1$d\nGid:\t33\t33\t33\t33\n".formatted(user));
     }
 
     private static String row(String local, String remote, String state, long user) {
