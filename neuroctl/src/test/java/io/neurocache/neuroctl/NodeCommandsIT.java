@@ -421,7 +421,7 @@ class NodeCommandsIT {
         pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
         assertEquals(2, run("cache", "purge", "--all", "--soft"));
-        assertThat(err.toString(UTF_8)).contains("uploads would be kept").doesNotContain("deleted");
+        assertThat(err.toString(UTF_8)).contains("/cache/ would be kept").doesNotContain("deleted");
         assertEquals(2, run("cache", "purge", "--all", "--uploads"));
         assertThat(err.toString(UTF_8)).contains("including all uploads");
         assertEquals("/admin/purge?all=true", targets.getLast());

@@ -200,7 +200,7 @@ public final class CachePurgeCommand implements Action.OnEdge {
         if (isAll) {
             return includesUploads
                     ? ", including all uploads, which cannot be fetched again"
-                    : ", but uploads would be kept";
+                    : ", but uploads and other objects under /cache/ would be kept";
         }
         return isSoft ? ", and any that were stored with cache put would be deleted" : "";
     }

@@ -98,7 +98,15 @@ class FrozenDiskSlowIT {
                 client.fence(1, true);
                 cluster.node(1).awaitText("/health", "\"raft\":\"ok\"");
                 frozen.neuroctl(
-                        disk, 0, "cache", "purge", "--all", "--yes", "--wait", "--timeout=1m");
+                        disk,
+                        0,
+                        "cache",
+                        "purge",
+                        "--all",
+                        "--uploads",
+                        "--yes",
+                        "--wait",
+                        "--timeout=1m");
                 assertNotEquals(old, get(frozen, "page"));
                 assertEquals(503, frozen.get("/health").statusCode());
             } finally {
