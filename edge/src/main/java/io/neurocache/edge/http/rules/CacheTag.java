@@ -30,7 +30,6 @@ public final class CacheTag {
     private static final int MAX_SENT_CHARS = 8192;
 
     private static final Pattern COMMA = Pattern.compile(",+");
-    private static final Pattern BLANK = Pattern.compile("[ \t]+");
     private static final Pattern COMMA_OR_BLANK = Pattern.compile("[, \t]+");
     private static final Pattern PUNCTUATION = Pattern.compile("[;|]+");
 
@@ -56,12 +55,6 @@ public final class CacheTag {
             for (String line : fields.all(name)) {
                 listed.addAll(name.equals("Cache-Tag") ? List.of(COMMA.split(line)) : split(line));
             }
-        }
-        // Fastly allows commas within a key, whereas API Platform uses them as separators.
-        for (String line : fields.all("Surrogate-Key")) {
-            BLANK.splitAsStream(line)
-                    .filter(key -> isValid(key) && key.contains(",") && !key.endsWith(","))
-                    .forEach(listed::add);
         }
         Set<String> tags = new LinkedHashSet<>();
         int dropped = 0;

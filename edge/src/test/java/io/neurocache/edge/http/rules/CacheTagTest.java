@@ -15,10 +15,10 @@ class CacheTagTest {
     }
 
     @Test
-    void aCommaInSurrogateKeysIsReadBothWays() {
+    void aCommaAlsoSeparatesSurrogateKeys() {
         CacheTag.Tags tags =
                 CacheTag.of(Fields.of("Surrogate-Key", " a  b,c\td ", "Cache-Tag", "e"));
-        assertEquals(List.of("e", "a", "b", "c", "d", "b,c"), tags.tags());
+        assertEquals(List.of("e", "a", "b", "c", "d"), tags.tags());
     }
 
     @Test
