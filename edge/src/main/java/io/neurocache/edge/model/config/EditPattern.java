@@ -124,8 +124,8 @@ public final class EditPattern {
     private final Effect effect;
 
     private EditPattern(Mapping from) {
-        methods = from.list(METHOD, MAX_ENTRIES, Conditions::method);
-        paths = from.list(PATH, MAX_ENTRIES, Glob::of);
+        methods = from.list(METHOD, MAX_ENTRIES, Conditions::method, NameKind.METHOD);
+        paths = from.list(PATH, MAX_ENTRIES, Glob::of, NameKind.PATH);
         queries = patterns(from, QUERY, NamedPattern.Place.QUERY);
         cookies = patterns(from, COOKIE, NamedPattern.Place.COOKIE);
         headers = patterns(from, HEADER, NamedPattern.Place.HEADER);
@@ -159,7 +159,7 @@ public final class EditPattern {
     }
 
     private static List<NamedPattern> patterns(Mapping from, String key, NamedPattern.Place place) {
-        return from.list(key, MAX_ENTRIES, text -> NamedPattern.parse(place, text));
+        return from.list(key, MAX_ENTRIES, text -> NamedPattern.parse(place, text), place);
     }
 
     private static Integer status(String text) {

@@ -150,6 +150,7 @@ public record FieldChanges(List<String> names, Fields added) {
         }
         for (String name : from.atMost(key, 100, nested.names())) {
             if (!key.equals("headers") || !name.matches("\\d.*")) {
+                nested.checkKey(name, NameKind.CHANGED_HEADER);
                 List<String> lines = nested.strings(name, text -> checked(name, text));
                 values.put(
                         Target.parse("", name),

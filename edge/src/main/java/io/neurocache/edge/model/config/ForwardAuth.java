@@ -38,7 +38,7 @@ public record ForwardAuth(
         if (!nested.names().contains(URL)) {
             from.addAtValue(key, "\"" + key + "\" requires \"url\"");
         }
-        List<String> copied = nested.list(COPY_HEADERS, 64, ForwardAuth::name);
+        List<String> copied = nested.list(COPY_HEADERS, 64, ForwardAuth::name, NameKind.HEADER);
         ForwardAuth bare = nested.string(URL, ForwardAuth::parse);
         TlsSettings own = nested.originTls(bare == null ? List.of() : List.of(bare.address));
         TlsSettings tls = own == null ? TlsSettings.DEFAULT : own;

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Determines which parts of a URL go into the cache key. Any parts that are left out of the key are
@@ -50,6 +51,10 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
             boolean areIgnored = !text.startsWith("!");
             return new Parameters(
                     Glob.ofParameter(areIgnored ? text : text.substring(1)), areIgnored);
+        }
+
+        static Optional<Flaw> flaw(String text) {
+            return NameKind.PARAMETER.find(parse(text).names.pattern());
         }
 
         @Override

@@ -42,6 +42,15 @@ public interface Mapping {
         return List.copyOf(atMost(key, max, strings(key, parser)));
     }
 
+    /**
+     * Works like {@link #list(String, int, Function)} for names or patterns, and also records their
+     * flaws. A value with a flaw is still returned.
+     */
+    <T> List<T> list(String key, int max, Function<String, T> parser, Flaw.Finder flaws);
+
+    /** Records the flaw of a key that is itself a name, if it has one. */
+    void checkKey(String key, Flaw.Finder flaws);
+
     /** Returns whether the value of the given key is a nested mapping. */
     boolean isMapping(String key);
 

@@ -8,6 +8,8 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import java.net.InetAddress;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +43,26 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
      * The part of the request to search. In lower case, each constant's name is the corresponding
      * key in origins.yaml.
      */
-    public enum Place {
-        HEADER,
-        COOKIE,
-        QUERY
+    public enum Place implements Flaw.Finder {
+        HEADER(NameKind.HEADER, NameKind.HEADER_VALUE),
+        COOKIE(NameKind.COOKIE, NameKind.COOKIE_VALUE),
+        QUERY(NameKind.PARAMETER, NameKind.PARAMETER_VALUE);
+
+        private final NameKind names;
+        private final NameKind values;
+
+        Place(NameKind names, NameKind values) {
+            this.names = names;
+            this.values = values;
+        }
+
+        @Override
+        public Optional<Flaw> find(String condition) {
+            String[] parts = condition.split("=", 2);
+            Optional<Flaw> ofValue = parts.length == 1 ? Optional.empty() : values.find(parts[1]);
+            return NameKind.mostSerious(
+                    Stream.concat(names.find(parts[0]).stream(), ofValue.stream()));
+        }
     }
 
     // Bit flags that record what the search has found in a request.

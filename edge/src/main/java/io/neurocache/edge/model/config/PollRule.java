@@ -67,7 +67,7 @@ public record PollRule(
         Duration usual = effect == Effect.PURGE ? Duration.ofSeconds(5) : Duration.ofMinutes(5);
         return new PollRule(
                 paths.isEmpty() ? List.of("/") : paths,
-                nested.list(HEADER, MAX_ENTRIES, PollRule::headerName),
+                nested.list(HEADER, MAX_ENTRIES, PollRule::headerName, NameKind.HEADER),
                 nested.list(BODY, MAX_ENTRIES, PollRule::expression),
                 nested.string("every", Units.durations("2s", "1d"), usual),
                 effect);

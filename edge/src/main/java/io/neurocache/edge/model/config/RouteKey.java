@@ -296,21 +296,27 @@ public final class RouteKey<T> {
      * are among the {@link LearnedCookies}.
      */
     public static final RouteKey<List<Glob>> LOGIN_COOKIES =
-            list("login-cookies", 64, Glob::ofName).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
+            names("login-cookies", 64, Glob::ofName, NameKind.COOKIE)
+                    .addingUp(Match.LITERAL)
+                    .scope(Scope.OWN_ORIGIN);
 
     /**
      * Cookies that count. If the operator sets this key, no others do except the {@link
      * #LOGIN_COOKIES}.
      */
     public static final RouteKey<List<Glob>> PASS_COOKIES =
-            list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
+            names("pass-cookies", 64, Glob::ofText, NameKind.COOKIE)
+                    .addingUp(Match.LITERAL)
+                    .scope(Scope.OWN_ORIGIN);
 
     /**
      * The cookies whose values are part of the cache key. These cookies are also forwarded to the
      * origin.
      */
     public static final RouteKey<List<Glob>> KEY_COOKIES =
-            list("key-cookies", 64, Glob::ofText).addingUp(Match.POSSIBLE).scope(Scope.OWN_ORIGIN);
+            names("key-cookies", 64, Glob::ofText, NameKind.COOKIE)
+                    .addingUp(Match.POSSIBLE)
+                    .scope(Scope.OWN_ORIGIN);
 
     public static final RouteKey<List<String>> KEY_HEADERS =
             list("key-headers", 8, KeyFields::name).addingUp(Match.POSSIBLE);
@@ -323,7 +329,7 @@ public final class RouteKey<T> {
                     .opensUnless(List::isEmpty);
 
     public static final RouteKey<List<Parameters>> IGNORE_QUERY =
-            list("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse)
+            names("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse, Parameters::flaw)
                     .byDefault(List.of());
 
     public static final RouteKey<Boolean> SORT_QUERY = onOrOff("sort-query").byDefault(false);
@@ -381,7 +387,11 @@ public final class RouteKey<T> {
 
     /** The query parameters that merely name a page, so that its URL may be refreshed. */
     public static final RouteKey<List<Glob>> PREFETCH_QUERY =
-            list("prefetch-query", KeyNormalizer.MAX_PARAMETERS, Glob::ofParameter)
+            names(
+                            "prefetch-query",
+                            KeyNormalizer.MAX_PARAMETERS,
+                            Glob::ofParameter,
+                            NameKind.PARAMETER)
                     .byDefault(List.of());
 
     /**
@@ -581,6 +591,12 @@ public final class RouteKey<T> {
 
     private static <E> RouteKey<List<E>> list(String name, int max, Function<String, E> parser) {
         return of(name, (from, key) -> from.list(key, max, parser));
+    }
+
+    /** Defines a key that lists names or patterns, which requests are matched against. */
+    private static <E> RouteKey<List<E>> names(
+            String name, int max, Function<String, E> parser, Flaw.Finder flaws) {
+        return of(name, (from, key) -> from.list(key, max, parser, flaws));
     }
 
     private static Map<String, String> users(Mapping from, String key) {

@@ -33,6 +33,7 @@ final class GlobFuzzTest {
     }
 
     private static void checkPathPattern(String pattern, String key) {
+        assertThat(GlobOutline.of(pattern)).hasSizeLessThanOrEqualTo(2 * pattern.length());
         Glob glob = compile(pattern);
         if (glob == null) {
             return;
@@ -65,6 +66,7 @@ final class GlobFuzzTest {
                         .mapToObj(c -> "\\" + Character.toString(c))
                         .collect(Collectors.joining());
         String encoded = "/" + UrlPath.escaped(key, '%', "%*?[]{}\\");
+        assertThat(GlobOutline.of(escaped)).as("outline").matches("(_|\\\\[a-zA-Z])*");
         for (Glob glob : List.of(Glob.ofText(escaped), Glob.of(encoded))) {
             assertThat(glob.matches(key)).as("%s matches its key", glob).isTrue();
             assertThat(glob.matches(key + "x")).as("%s matches a longer key", glob).isFalse();

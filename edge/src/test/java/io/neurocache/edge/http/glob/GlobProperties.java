@@ -68,6 +68,13 @@ final class GlobProperties {
         assertEquals(key.equals(other), glob.matches(other));
     }
 
+    @Property(tries = 300)
+    void anOutlineTellsAlternativesFromLiteralCommas(@ForAll("samples") Sample sample) {
+        String outline = sample.glob().replace(',', GlobOutline.OR);
+
+        assertEquals(outline + "," + outline, GlobOutline.of(sample.glob() + "," + sample.glob()));
+    }
+
     @Provide
     Arbitrary<Sample> samples() {
         return sequence(2)
