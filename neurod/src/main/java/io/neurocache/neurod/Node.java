@@ -51,6 +51,7 @@ import io.neurocache.neurod.prediction.models.Models;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -371,7 +372,8 @@ final class Node implements AutoCloseable {
      * key fingerprints to its peers.
      */
     void publish(Origins origins, ServerCertificate certificate) {
-        List<String> current = origins.ignoredRuleFiles();
+        List<String> current = new ArrayList<>(origins.ignoredRuleFiles());
+        origins.flaws().forEach(flaw -> current.add(flaw.toString()));
         warnings.retainAll(current);
         for (String warning : current) {
             if (warnings.add(warning)) {
@@ -379,7 +381,7 @@ final class Node implements AutoCloseable {
             }
         }
         operators.replaceOrigins(origins);
-        metrics.health().activated(origins.text());
+        metrics.health().activated(origins);
         requests.purged();
         events.configure(origins);
         applications.activated(origins);

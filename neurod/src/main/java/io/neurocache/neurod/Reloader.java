@@ -401,9 +401,14 @@ final class Reloader {
     }
 
     private Origins readOrigins() throws ConfigException {
-        return shared.number() > 0 && !hasOwnFile()
-                ? settings.parseClusterOrigins(shared.text())
-                : settings.readOrigins();
+        if (!hasOwnFile()) {
+            return shared.number() > 0
+                    ? settings.parseClusterOrigins(shared.text())
+                    : settings.readOrigins();
+        }
+        Origins next = settings.readOrigins();
+        next.checkAgainst(origins);
+        return next;
     }
 
     /**

@@ -594,7 +594,7 @@ final class DaemonIT {
             assertThat(shown)
                     .contains("default-ttl: 1m", "stale-while-revalidate: 1h")
                     .doesNotContain("auto", "max-outdated", " \n");
-            settings().checkClusterOrigins(shown);
+            settings().checkClusterOrigins(shown, "");
         }
     }
 
@@ -607,6 +607,59 @@ final class DaemonIT {
             assertThat(running.send("POST", "/admin/reload", ""))
                     .startsWith("400 the node is ignoring the changes in " + copy);
             assertEquals(1, running.routes());
+        }
+    }
+
+    @Test
+    void aFileWithARuleThatCannotMatchStartsButCannotGetAnother() throws Exception {
+        String mistyped = ONE_ROUTE.replace(" }", ", pass-cookies: 'a, b' }");
+        writeOrigins(mistyped);
+        try (Running running = start()) {
+            running.awaitProblem("rule-cannot-match");
+            assertThat(running.node.metrics.health().problems())
+                    .filteredOn(problem -> problem.severity() == Problem.Severity.ERROR)
+                    .extracting(Problem::message)
+                    .anyMatch(text -> text.matches(".*origins.yaml:1:.*pass-cookies \"a, b\".*"));
+            assertThat(running.routes()).isEqualTo(1);
+            assertThat(running.send("POST", "/admin/reload", "")).startsWith("200");
+
+            String worse = mistyped.replace(" }", ", ignore-query: 'c, d' }");
+            assertThat(running.send("PUT", "/admin/config?dry-run=true", worse))
+                    .startsWith("400")
+                    .contains("[c, d]");
+            writeOrigins(worse);
+            assertThat(running.send("POST", "/admin/reload", ""))
+                    .startsWith("400")
+                    .contains("[c, d]")
+                    .doesNotContain("[a, b]");
+
+            writeOrigins(ONE_ROUTE);
+            assertThat(running.send("POST", "/admin/reload", "")).startsWith("200");
+            Await.until(
+                    () -> !running.problems().contains("rule-cannot-match"),
+                    running.problems()::toString);
+        }
+    }
+
+    @Test
+    void storedRulesThatCannotMatchAreRepairedOneAtATime() throws Exception {
+        String one = ONE_ROUTE.replace(" }", ", pass-cookies: 'a, b' }");
+        String two = one.replace(" }", ", method: 'GET|POST' }");
+        try (Running running = startWithClusterConfig(two)) {
+            running.awaitProblem("rule-cannot-match");
+            assertThat(running.routes()).isEqualTo(1);
+
+            assertThat(running.send("PUT", "/admin/config?dry-run=true", one))
+                    .startsWith("200")
+                    .contains("a cookie's name cannot contain");
+            assertThat(running.send("PUT", "/admin/config", one)).startsWith("200");
+            assertThat(running.send("PUT", "/admin/config", two))
+                    .startsWith("400")
+                    .contains("[GET, POST]");
+            assertThat(running.send("PUT", "/admin/config", ONE_ROUTE)).startsWith("200");
+            Await.until(
+                    () -> !running.problems().contains("rule-cannot-match"),
+                    running.problems()::toString);
         }
     }
 

@@ -247,7 +247,7 @@ record ConfigApi(
         if (!refusal.isEmpty()) {
             throw new RequestException(409, refusal);
         }
-        requireNone(errorsIn(text));
+        requireNone(errorsIn(text, currentText(config.current())));
 
         String conflict =
                 "Another version has been applied since you read the file. Review it with neuroctl"
@@ -290,7 +290,7 @@ record ConfigApi(
             throws RequestException, IOException, InterruptedException {
         String current = currentText(config.current());
         String file = source().file();
-        requireNone(file.isEmpty() ? errorsIn(text) : addedErrors(current, text));
+        requireNone(file.isEmpty() ? errorsIn(text, current) : addedErrors(current, text));
         String patch =
                 file.isEmpty()
                         ? ""
@@ -316,10 +316,7 @@ record ConfigApi(
         List<OriginAddress> added = new ArrayList<>(originsIn(after));
         added.removeAll(originsIn(before));
         List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
-        Set<String> known = Origins.ruleWarnings(before);
-        Origins.ruleWarnings(after).stream()
-                .filter(each -> !known.contains(each))
-                .forEach(warnings::add);
+        warnings.addAll(next.warningsSince(old));
         Set<String> hosts = before.sites().hosts();
         if (!hosts.isEmpty()
                 && !after.sites().hosts().isEmpty()
@@ -397,8 +394,9 @@ record ConfigApi(
      * restrictions.
      */
     private List<String> addedErrors(String current, String text) {
-        List<String> exempt = errorsIn(current).stream().map(ConfigApi::withoutPosition).toList();
-        return errorsIn(text).stream()
+        List<String> exempt =
+                errorsIn(current, current).stream().map(ConfigApi::withoutPosition).toList();
+        return errorsIn(text, current).stream()
                 .filter(error -> !exempt.contains(withoutPosition(error)))
                 .toList();
     }
@@ -407,9 +405,9 @@ record ConfigApi(
         return error.replaceFirst(":\\d+(:\\d+)?:", ":");
     }
 
-    private List<String> errorsIn(String text) {
+    private List<String> errorsIn(String text, String replaced) {
         try {
-            settings.checkClusterOrigins(text);
+            settings.checkClusterOrigins(text, replaced);
             return List.of();
         } catch (ConfigException e) {
             return e.errors();

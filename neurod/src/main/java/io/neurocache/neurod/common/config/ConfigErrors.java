@@ -2,7 +2,9 @@ package io.neurocache.neurod.common.config;
 
 import io.neurocache.edge.http.UrlText;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.Mark;
 
@@ -14,9 +16,10 @@ final class ConfigErrors {
      */
     private static final int MAX_ERRORS = 50;
 
-    private static final int MAX_SHOWN_CHARS = 128;
+    static final int MAX_SHOWN_CHARS = 128;
 
     private final List<String> found = new ArrayList<>();
+    private final Set<RuleFlaw> flaws = new LinkedHashSet<>();
     private final boolean isForUse;
     private int unlisted;
 
@@ -55,9 +58,34 @@ final class ConfigErrors {
 
     /** Adds an error for a file, including the line and column if {@code mark} is not null. */
     void add(String file, @Nullable Mark mark, String message) {
-        String position =
-                mark == null ? "" : ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
-        add(file + position, message);
+        add(position(file, mark), message);
+    }
+
+    static String position(String file, @Nullable Mark mark) {
+        return mark == null
+                ? file
+                : file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
+    }
+
+    /** Records a flaw, which does not count as an error unless {@link #rejectFlaws} is called. */
+    void add(RuleFlaw flaw) {
+        flaws.add(flaw);
+    }
+
+    List<RuleFlaw> flaws() {
+        return List.copyOf(flaws);
+    }
+
+    /**
+     * Adds an error for each rule that cannot match.
+     *
+     * @param existing the flaws of the configuration that is being replaced. They are tolerated, so
+     *     that an operator can repair one at a time, and can make urgent changes before that.
+     */
+    void rejectFlaws(List<RuleFlaw> existing) {
+        RuleFlaw.added(existing, flaws).stream()
+                .filter(RuleFlaw::isError)
+                .forEach(flaw -> add(flaw.position(), flaw.message()));
     }
 
     void rename(String file, String shown) {

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     development certificates
  * @param webhook the URL to which incidents are posted, or null if notifications are off
  * @param recognizable the hosts of the sites that leave the choice of a preset to the node
+ * @param flaws the rules that cannot match, or that probably match something else than intended
  * @param file the path of origins.yaml, or an empty string if no file is used
  * @param text the YAML from which this configuration was parsed. It may contain secrets.
  */
@@ -42,6 +42,7 @@ public record Origins(
         @Nullable Acme acme,
         @Nullable URI webhook,
         Set<String> recognizable,
+        List<RuleFlaw> flaws,
         String file,
         String text) {
     /** A configuration without routes, in which the node serves only objects uploaded with PUT. */
@@ -54,6 +55,7 @@ public record Origins(
                     null,
                     null,
                     Set.of(),
+                    List.of(),
                     "",
                     "");
 
@@ -63,6 +65,7 @@ public record Origins(
     public Origins {
         listeners = List.copyOf(listeners);
         recognizable = Set.copyOf(recognizable);
+        flaws = List.copyOf(flaws);
     }
 
     /** Returns the sites whose application the node should try to recognize. */
@@ -102,6 +105,7 @@ public record Origins(
                 acme,
                 webhook,
                 recognizable,
+                flaws,
                 file,
                 text);
     }
@@ -182,19 +186,51 @@ public record Origins(
      * starts with the file name and line number.
      */
     public List<String> warnings() {
-        return ownRules(routes)
-                .flatMap(rule ->
-                        RuleWarnings.of(rule).stream()
-                                .map(text -> file + ":" + rule.source().line() + ": " + text))
+        Stream<String> ofRules =
+                ownRules(routes)
+                        .flatMap(rule ->
+                                RuleWarnings.of(rule).stream()
+                                        .map(text ->
+                                                file + ":" + rule.source().line() + ": " + text));
+        return Stream.concat(flaws.stream().map(RuleFlaw::toString), ofRules).distinct().toList();
+    }
+
+    /**
+     * Returns those {@link #warnings} that an earlier configuration did not have, without
+     * positions. Rules that cannot match are always included.
+     */
+    public List<String> warningsSince(Origins earlier) {
+        Set<String> known = earlier.ruleWarnings().collect(Collectors.toSet());
+        Stream<RuleFlaw> shown =
+                Stream.concat(
+                        flaws.stream().filter(RuleFlaw::isError),
+                        RuleFlaw.added(earlier.flaws, flaws).stream());
+        return Stream.concat(
+                        shown.map(RuleFlaw::message),
+                        ruleWarnings().filter(each -> !known.contains(each)).sorted())
                 .distinct()
                 .toList();
     }
 
-    /** Returns the same warnings as {@link #warnings} in alphabetical order, without positions. */
-    public static Set<String> ruleWarnings(Routes routes) {
-        return ownRules(routes)
-                .flatMap(rule -> RuleWarnings.of(rule).stream())
-                .collect(Collectors.toCollection(TreeSet::new));
+    private Stream<String> ruleWarnings() {
+        return ownRules(routes).flatMap(rule -> RuleWarnings.of(rule).stream());
+    }
+
+    /** Describes each rule that cannot match, starting with its position. */
+    public List<String> rulesThatCannotMatch() {
+        return flaws.stream().filter(RuleFlaw::isError).map(RuleFlaw::toString).toList();
+    }
+
+    /**
+     * Checks that this configuration may replace the active one.
+     *
+     * @throws ConfigException if it adds a rule that cannot match
+     */
+    public void checkAgainst(Origins active) throws ConfigException {
+        var errors = new ConfigErrors();
+        flaws.forEach(errors::add);
+        errors.rejectFlaws(active.flaws);
+        errors.throwIfAny();
     }
 
     /** Returns one warning for each directory that has files with the rules for another host. */

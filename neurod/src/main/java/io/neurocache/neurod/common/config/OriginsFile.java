@@ -155,6 +155,7 @@ public final class OriginsFile {
                     acme,
                     mapping.string("notify", OriginsFile::webhook),
                     sites.recognizable,
+                    errors.flaws(),
                     file.toString(),
                     text);
         } catch (IllegalArgumentException e) {

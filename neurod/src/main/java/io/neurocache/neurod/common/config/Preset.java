@@ -285,6 +285,7 @@ public enum Preset {
         Optional<T> result =
                 Optional.ofNullable(YamlMapping.of(file, errors, root, "a preset", keys))
                         .map(reader);
+        errors.rejectFlaws(List.of());
         try {
             errors.throwIfAny();
         } catch (ConfigException e) {

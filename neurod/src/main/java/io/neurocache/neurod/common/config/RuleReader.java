@@ -6,6 +6,7 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.AccessRules.RateLimit;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.FixedResponse;
+import io.neurocache.edge.model.config.NameKind;
 import io.neurocache.edge.model.config.NamedPattern;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
@@ -89,7 +90,7 @@ final class RuleReader {
      * is incomplete.
      */
     List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
-        List<Glob> paths = mapping.list(pathKey, MAX_PATHS, RuleReader::pattern);
+        List<Glob> paths = mapping.list(pathKey, MAX_PATHS, Glob::of, NameKind.PATH);
         Conditions conditions = conditions(mapping);
         boolean isExact = mapping.string("exact", Units::parseOnOrOff, false);
         mapping.requireFor("exact", pathKey);
@@ -112,14 +113,17 @@ final class RuleReader {
         String host = mapping.string("host", OriginsFile::host);
         Conditions conditions =
                 (host == null ? Conditions.NONE : Conditions.ofHost(host))
-                        .and(Conditions.ofMethods(mapping.strings("method", Conditions::method)))
+                        .and(
+                                Conditions.ofMethods(
+                                        mapping.strings(
+                                                "method", Conditions::method, NameKind.METHOD)))
                         .and(
                                 Conditions.ofClients(
                                         mapping.list("client", MAX_CLIENTS, AddressRange::parse)));
         for (NamedPattern.Place place : NamedPattern.Place.values()) {
-            Function<String, Conditions> parser = text -> Conditions.of(place, text);
-            conditions =
-                    conditions.and(mapping.string(Units.label(place), parser, Conditions.NONE));
+            Conditions named =
+                    mapping.name(Units.label(place), text -> Conditions.of(place, text), place);
+            conditions = named == null ? conditions : conditions.and(named);
         }
         return conditions;
     }
@@ -272,39 +276,5 @@ final class RuleReader {
                 && !rule.isExact()
                 && (first.isExact() || !first.isRestriction(key))
                 && !first.pattern().pattern().endsWith("**");
-    }
-
-    /**
-     * Parses a path pattern. Regular expressions are rejected, because they would be read as globs
-     * and match nothing.
-     */
-    private static Glob pattern(String text) {
-        if (text.matches("[~^].*|.*[^\\\\]\\$|.*\\|.*")) {
-            throw new IllegalArgumentException(
-                    "regular expressions are not supported; use patterns like "
-                            + fromExpression(text));
-        }
-        return Glob.of(text);
-    }
-
-    /**
-     * Translates a simple regular expression into a pattern to suggest in an error message, or
-     * returns example patterns if the expression cannot be translated.
-     */
-    private static String fromExpression(String text) {
-        boolean isAnchored = text.startsWith("^");
-        boolean isClosed = text.endsWith("$");
-        String inner =
-                text.replaceFirst("^(~\\*? *)?\\^?", "")
-                        .replaceFirst("\\$$", "")
-                        .replaceAll("\\((\\?:)?([\\w|-]+)\\)", "{$2}")
-                        .replace('|', ',')
-                        .replaceAll("\\.[*+]", "**")
-                        .replaceAll("\\\\([./-])", "$1");
-        String pattern =
-                (isAnchored || inner.startsWith("/") ? "" : inner.startsWith(".") ? "*" : "**")
-                        + inner
-                        + (isClosed || inner.endsWith("**") ? "" : "**");
-        return pattern.matches("[\\w/.*{},-]+") ? pattern : "/img/** and *.{css,js}";
     }
 }

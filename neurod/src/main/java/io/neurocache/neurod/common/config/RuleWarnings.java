@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.edge.model.config.NameKind;
 import io.neurocache.edge.model.config.Redirect;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
@@ -10,8 +11,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Finds rules that are valid but probably do not match the intended requests. Such rules are
- * typically copied from nginx or Caddy, where the same path syntax means something else.
+ * Finds rules whose settings probably do not cover the intended requests. Such rules are typically
+ * copied from nginx or Caddy, where a path is a prefix. Mistakes within a single name or pattern
+ * are found by {@link NameKind}.
  */
 final class RuleWarnings {
     /** Keys that are commonly meant for a single page, such as {@code /health}. */
@@ -39,25 +41,7 @@ final class RuleWarnings {
     /** Returns a warning for each likely mistake in a rule. */
     static List<String> of(Rule rule) {
         List<String> warnings = new ArrayList<>();
-        String path = rule.pattern().pattern();
-        String quoted = ConfigErrors.quoted(path);
-        if (path.contains("://")) {
-            warnings.add(quoted + " is a URL, but a path has no scheme or host");
-        } else if (path.matches(".*\\?.*=.*")) {
-            warnings.add(
-                    quoted
-                            + " contains a query string, which a path never matches; use the"
-                            + " \"query\" condition instead");
-        } else if (path.startsWith("=")) {
-            warnings.add(
-                    "%s never matches; write %s with \"exact: on\""
-                            .formatted(quoted, ConfigErrors.quoted(path.substring(1).strip())));
-        } else if (path.matches(".*/:\\w+(/.*)?")) {
-            warnings.add(
-                    "in %s, the colon is matched literally; write %s to match any path segment"
-                            .formatted(
-                                    quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
-        } else if (!rule.isExact() && !usesParts(rule)) {
+        if (!rule.isExact() && !usesParts(rule)) {
             checkExtent(rule, warnings);
         }
         String access = names(ACCESS.stream().filter(rule::isRestriction).toList());
@@ -106,13 +90,6 @@ final class RuleWarnings {
             warnings.add(
                     "%s matches no files in subdirectories; write %s to include them, or add \"exact: on\""
                             .formatted(quoted, ConfigErrors.quoted(wider)));
-        } else if (path.matches("/.*[\\w-]/?\\.\\*")) {
-            warnings.add(
-                    "in %s, the dot is matched literally; write %s to match anything there, or add \"exact: on\""
-                            .formatted(
-                                    quoted,
-                                    ConfigErrors.quoted(
-                                            path.substring(0, path.length() - 2) + "**")));
         } else if (path.matches(".*([_-]|/\\.|/\\.ht)")) {
             warnings.add(
                     "%s matches only this exact name; write %s to match names that start with it, or add \"exact: on\""

@@ -148,10 +148,17 @@ public record Settings(
      * Validates an origins.yaml that is meant for the whole cluster, including all local files that
      * it refers to.
      *
+     * @param replaced the text of the current configuration, whose rules may stay even if they
+     *     cannot match
      * @throws ConfigException if the text or any of those files is invalid
      */
-    public void checkClusterOrigins(String text) throws ConfigException {
-        parseClusterOrigins(text, new ConfigErrors());
+    public void checkClusterOrigins(String text, String replaced) throws ConfigException {
+        var existing = new ConfigErrors();
+        OriginsFile.parseShared(replaced, sharedFiles, existing);
+        var errors = new ConfigErrors();
+        Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
+        errors.rejectFlaws(existing.flaws());
+        requireUsable(parsed, errors);
     }
 
     /**
@@ -161,17 +168,16 @@ public record Settings(
      * @throws ConfigException if this node cannot use the configuration
      */
     public Origins parseClusterOrigins(String text) throws ConfigException {
-        return parseClusterOrigins(text, ConfigErrors.forUse());
+        ConfigErrors errors = ConfigErrors.forUse();
+        Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
+        requireUsable(parsed, errors);
+        return parsed;
     }
 
-    private Origins parseClusterOrigins(String text, ConfigErrors errors) throws ConfigException {
-        String name = OriginsFile.SHARED.toString();
-        Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
-
-        Directories.checkSecrets(this, parsed, errors);
-        errors.rename(name, CLUSTER_ORIGINS);
+    private void requireUsable(Origins shared, ConfigErrors errors) throws ConfigException {
+        Directories.checkSecrets(this, shared, errors);
+        errors.rename(OriginsFile.SHARED.toString(), CLUSTER_ORIGINS);
         errors.throwIfAny();
-        return parsed;
     }
 
     /**

@@ -129,6 +129,9 @@ final class SettingsReader {
                         options);
 
         Directories.checkSecrets(settings, initial.origins(), errors);
+        if (options.isCheck()) {
+            errors.rejectFlaws(List.of());
+        }
         errors.throwIfAny();
         return settings;
     }

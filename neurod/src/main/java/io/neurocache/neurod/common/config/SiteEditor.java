@@ -43,12 +43,6 @@ public record SiteEditor(String text) {
 
     private static final Pattern SETTING = Pattern.compile("([a-z][a-z0-9-]*)(\\+?)=(.*)");
 
-    /**
-     * Matches {@code a,b} and values that start like a YAML list, but not an IPv6 address in
-     * brackets. Such a value would be stored as a single item that matches nothing.
-     */
-    private static final Pattern LIST = Pattern.compile("[\\w*.-]+,[\\w*., -]*|\\[[^:]*");
-
     /** Adds a site, written in the same YAML style as the existing sites. */
     public SiteEditor add(String host, String origin) {
         Check.argument(
@@ -248,9 +242,6 @@ public record SiteEditor(String text) {
         Check.argument(
                 !parts.group(3).isEmpty(),
                 key + " needs a value; to remove the setting, use --unset " + key);
-        Check.argument(
-                !LIST.matcher(parts.group(3)).matches(),
-                "a setting takes one value; to build a list, use " + key + "+=VALUE for each item");
         String value = scalar(parts.group(3));
         boolean adds = !parts.group(2).isEmpty();
         NodeTuple found = site(host);
@@ -673,10 +664,10 @@ public record SiteEditor(String text) {
 
     private static String quoted(String value) {
         Check.argument(
-                value.matches("[ -~&&[^\"\\\\]]+"),
+                value.matches("[ -~&&[^\"]]+"),
                 "\"" + value + "\" is empty or contains an invalid character");
         Check.argument(
                 value.equals(value.strip()), "\"" + value + "\" starts or ends with a space");
-        return '"' + value + '"';
+        return '"' + value.replace("\\", "\\\\") + '"';
     }
 }

@@ -1,9 +1,12 @@
 package io.neurocache.neurod.common.config;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.model.config.Flaw;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
@@ -83,7 +86,14 @@ final class SitesReader {
         try {
             hosts = List.of(host(key));
         } catch (IllegalArgumentException e) {
-            byHost.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + e.getMessage());
+            List<String> several = ListForm.items(key, SitesReader::host, Flaw.Finder.NONE);
+            String reason =
+                    several.isEmpty()
+                            ? e.getMessage()
+                            : "this is read as one host; make \"sites\" a list, and under a site's"
+                                    + " \"hosts\", "
+                                    + ListForm.advice(several);
+            byHost.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + reason);
             return;
         }
         YamlMapping settings = byHost.isMapping(key) ? byHost.mapping(key, HOST_KEYS) : null;
@@ -123,6 +133,7 @@ final class SitesReader {
         }
         routes.addAll(preset == null ? List.of(own) : preset.around(own, mapping.line("preset")));
         RuleReader.checkEffects(routes, mapping);
+        checkHosts(mapping, hosts, routes);
 
         if (mapping.string("preset", Preset.AUTO::equalsIgnoreCase, true)) {
             recognizable.addAll(hosts);
@@ -134,6 +145,24 @@ final class SitesReader {
             hosts.forEach(host -> certificates.put(host, files));
         }
         return new Site(hosts, servesHttp, clientAuthority != null, routes);
+    }
+
+    /** Finds the routes that require a host whose requests never reach their site. */
+    private static void checkHosts(YamlMapping site, List<String> hosts, List<Rule> routes) {
+        var served =
+                new HostMap<>(hosts.stream().distinct().collect(toMap(host -> host, host -> host)));
+        for (Rule route : routes) {
+            String host = route.conditions().host();
+            if (!host.isEmpty() && served.find(host) == null) {
+                String rule = "host " + ConfigErrors.quoted(host);
+                site.errors.add(
+                        new RuleFlaw(
+                                site.file + ":" + route.source().line(),
+                                rule + ": the route's site does not serve this host",
+                                rule,
+                                /* isError= */ true));
+            }
+        }
     }
 
     /** Returns a rule with the default settings for a site. */

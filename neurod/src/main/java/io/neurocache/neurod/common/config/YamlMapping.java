@@ -6,6 +6,7 @@ import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.ErrorPage;
+import io.neurocache.edge.model.config.Flaw;
 import io.neurocache.edge.model.config.Mapping;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
@@ -159,7 +160,10 @@ final class YamlMapping implements Mapping {
             addAt(tuple.getKeyNode(), "a key must be a single value");
             return;
         }
-        String key = known.isEmpty() ? parsed("key", keyNode, text -> text) : keyNode.getValue();
+        String key =
+                known.isEmpty()
+                        ? parsed(Reading.ofOne("key", text -> text, Flaw.Finder.NONE), keyNode)
+                        : keyNode.getValue();
         if (key == null) {
             return;
         }
@@ -329,13 +333,41 @@ final class YamlMapping implements Mapping {
 
     @Override
     public <T> @Nullable T string(String key, Function<String, T> parser) {
+        return name(key, parser, Flaw.Finder.NONE);
+    }
+
+    /** Works like {@link #string} for a name or pattern, and also records its flaw. */
+    <T> @Nullable T name(String key, Function<String, T> parser, Flaw.Finder flaws) {
         Node node = values.get(key);
-        return node == null || !isScalar(key, node) ? null : parsed(key, node, parser);
+        return node == null || !isScalar(key, node)
+                ? null
+                : parsed(Reading.ofOne(key, parser, flaws), node);
+    }
+
+    @Override
+    public <T> List<T> list(String key, int max, Function<String, T> parser, Flaw.Finder flaws) {
+        return List.copyOf(atMost(key, max, strings(key, parser, flaws)));
+    }
+
+    @Override
+    public void checkKey(String key, Flaw.Finder flaws) {
+        flaws.find(key)
+                .ifPresent(flaw ->
+                        addFlaw(
+                                keys.getOrDefault(key, mapping),
+                                subject + ": " + flaw.reason() + "; give each one its own entry",
+                                subject + " " + key,
+                                flaw));
     }
 
     @Override
     public <T> List<T> strings(String key, Function<String, T> parser) {
+        return strings(key, parser, Flaw.Finder.NONE);
+    }
 
+    /** Works like {@link #strings(String, Function)}, and also records the values' flaws. */
+    <T> List<T> strings(String key, Function<String, T> parser, Flaw.Finder flaws) {
+        var reading = new Reading<>(key, parser, flaws, /* takesList= */ true);
         Node node = values.get(key);
         List<T> parsed = new ArrayList<>();
         if (node == null) {
@@ -344,7 +376,7 @@ final class YamlMapping implements Mapping {
         List<Node> items =
                 node instanceof SequenceNode sequence ? sequence.getValue() : List.of(node);
         for (Node item : items) {
-            T value = isScalar(key, item) ? parsed(key, item, parser) : null;
+            T value = isScalar(key, item) ? parsed(reading, item) : null;
             if (value != null) {
                 parsed.add(value);
             }
@@ -456,19 +488,87 @@ final class YamlMapping implements Mapping {
         return List.copyOf(Objects.requireNonNullElse(file(key, Certificates::read), List.of()));
     }
 
-    private <T> @Nullable T parsed(String key, Node node, Function<String, T> parser) {
+    /** Describes how the values of a key are read. */
+    private record Reading<T>(
+            String key, Function<String, T> parser, Flaw.Finder flaws, boolean takesList) {
+        static <T> Reading<T> ofOne(String key, Function<String, T> parser, Flaw.Finder flaws) {
+            return new Reading<>(key, parser, flaws, /* takesList= */ false);
+        }
+
+        List<String> items(String text) {
+            return ListForm.items(text, parser, flaws);
+        }
+    }
+
+    private <T> @Nullable T parsed(Reading<T> reading, Node node) {
+        String key = reading.key;
         String text = ((ScalarNode) node).getValue();
         Variables variables = isShared() ? Variables.SHARED : Variables.ALL;
+        String expanded = "";
         try {
             boolean isTemplate = isInTemplate || TEMPLATES.contains(key);
-            return parser.apply(
-                    isTemplate ? variables.expandTemplate(text) : variables.expand(text));
+            expanded = isTemplate ? variables.expandTemplate(text) : variables.expand(text);
+            T value = reading.parser.apply(expanded);
+            reading.flaws.find(expanded).ifPresent(flaw -> addFlaw(reading, node, flaw));
+            return value;
         } catch (IllegalArgumentException e) {
-            boolean isSecret = SECRET.contains(key) || SECRET.contains(subject);
-            String value = isSecret ? "" : " " + ConfigErrors.quoted(text);
-            addAt(node, key + value + ": " + e.getMessage());
+            String value = isSecret(key) ? "" : " " + ConfigErrors.quoted(text);
+            String reason = e.getMessage();
+            if (reading.takesList && !reading.items(expanded).isEmpty()) {
+                // The parser's own reason would mislead, because each of the values is valid.
+                reason = "this is read as one value; " + listForm(reading, text);
+            } else if (RuleReader.CONDITION_KEYS.contains(key)
+                    && !reading.items(expanded).isEmpty()) {
+                reason += "; to match several, " + listForm(reading, text);
+            }
+            addAt(node, key + value + ": " + reason);
             return null;
         }
+    }
+
+    private boolean isSecret(String key) {
+        return SECRET.contains(key) || SECRET.contains(subject);
+    }
+
+    private void addFlaw(Reading<?> reading, Node node, Flaw flaw) {
+        String text = ((ScalarNode) node).getValue();
+        // A condition's value may be a secret, but its name is needed to find the rule.
+        String shown = isSecret(reading.key) ? text.replaceFirst("(?s)[^\\w.*-].*", "…") : text;
+        String advice = flaw.type() == Flaw.Type.LIST ? "; " + listForm(reading, text) : "";
+        addFlaw(
+                node,
+                reading.key + " " + ConfigErrors.quoted(shown) + ": " + flaw.reason() + advice,
+                reading.key + " " + text,
+                flaw);
+    }
+
+    private void addFlaw(Node node, String message, String value, Flaw flaw) {
+        String position = ConfigErrors.position(file.toString(), node.getStartMark());
+        errors.add(new RuleFlaw(position, message, value, flaw.isError()));
+    }
+
+    /**
+     * Says how to write several values for a key.
+     *
+     * @param text the value as it is written, because a variable may hold a secret
+     */
+    private String listForm(Reading<?> reading, String text) {
+        String key = reading.key;
+        if (!reading.takesList) {
+            boolean hasPatterns = key.equals("cookie") || key.equals("query");
+            return "write one route for each"
+                    + (hasPatterns ? ", or alternatives in braces, such as \"{a,b}\"" : "");
+        }
+        String advice = ListForm.advice(isSecret(key) ? List.of() : reading.items(text));
+        if (!isShared()) {
+            return advice;
+        }
+        if (key.equals("path") && subject.equals("a route")) {
+            return advice + " (with neuroctl site set, repeat --path)";
+        }
+        return RuleReader.keys().contains(key)
+                ? advice + " (with neuroctl site set, use " + key + "+=VALUE for each)"
+                : advice;
     }
 
     private void addAt(Node node, String message) {

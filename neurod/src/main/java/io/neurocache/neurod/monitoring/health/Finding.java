@@ -73,6 +73,7 @@ record Finding(
         CERTIFICATE_EXPIRING(Severity.WARNING, 1),
         CERTIFICATE_UNUSABLE(Severity.WARNING, 0),
         RELOAD_FAILED(Severity.WARNING, 0),
+        RULE_CANNOT_MATCH(Severity.ERROR, 0),
         RESTART_NEEDED(Severity.WARNING, 0),
         BACKUP_FAILED(Severity.WARNING, 0),
         ACCESS_LOG_DROPPING(Severity.WARNING, 1);

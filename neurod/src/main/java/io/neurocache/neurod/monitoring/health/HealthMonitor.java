@@ -1,6 +1,7 @@
 package io.neurocache.neurod.monitoring.health;
 
 import io.neurocache.base.DiskSpace;
+import io.neurocache.base.Plural;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.http.address.HostMap;
@@ -8,6 +9,7 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.neurod.common.config.AddressFormat;
+import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
@@ -59,6 +61,9 @@ public final class HealthMonitor {
      * the warning.
      */
     private static final Duration EXPIRES_SOON = Duration.ofDays(7);
+
+    /** How many of the rules that cannot match are named in the problem. The log has them all. */
+    private static final int MAX_NAMED_RULES = 5;
 
     /** The interval at which the cache disks, event loops and certificates are checked. */
     private static final int PERIOD_SECONDS = 10;
@@ -114,6 +119,7 @@ public final class HealthMonitor {
     private volatile Reload reload = new Reload("", System.currentTimeMillis());
     private volatile boolean needsRestart;
     private volatile List<String> certificateProblems = List.of();
+    private volatile List<String> rulesThatCannotMatch = List.of();
     private volatile boolean isOpen;
     private volatile String backupError = "";
 
@@ -242,6 +248,7 @@ public final class HealthMonitor {
                             "Fix the configuration and reload again. The previous configuration is"
                                     + " still active."));
         }
+        rules(findings, ended);
         if (needsRestart) {
             findings.add(
                     Kind.RESTART_NEEDED.of(
@@ -265,6 +272,22 @@ public final class HealthMonitor {
                             "The daily snapshot was not saved: " + backupError + ".",
                             "Free up some space or choose another --snapshot-dir."));
         }
+    }
+
+    private void rules(List<Finding> findings, Set<String> ended) {
+        List<String> rules = rulesThatCannotMatch;
+        if (rules.isEmpty()) {
+            ended.add(Finding.id(Kind.RULE_CANNOT_MATCH, ""));
+            return;
+        }
+        String named = rules.stream().limit(MAX_NAMED_RULES).collect(Collectors.joining(". "));
+        findings.add(
+                Kind.RULE_CANNOT_MATCH.of(
+                        "%s cannot match, so the settings there may protect nothing: %s."
+                                .formatted(Plural.of(rules.size(), "rule"), named),
+                        "Correct the node's --origins file. If it has none, use neuroctl site set,"
+                                + " or edit the output of neuroctl config view and activate it"
+                                + " with neuroctl config apply."));
     }
 
     private void resources(List<Finding> findings) {
@@ -401,9 +424,13 @@ public final class HealthMonitor {
         return tracker.find(Finding.id(Kind.ORIGIN_FAILING, origin.toString()));
     }
 
-    /** Records the active configuration's text, so that problems can name the latest change. */
-    public void activated(String configuration) {
-        traffic.activated(configuration, Instant.now());
+    /**
+     * Records the active configuration, so that problems can name its faulty rules and the latest
+     * change.
+     */
+    public void activated(Origins configuration) {
+        rulesThatCannotMatch = configuration.rulesThatCannotMatch();
+        traffic.activated(configuration.text(), Instant.now());
     }
 
     public Reload reload() {

@@ -61,7 +61,7 @@ final class DirectoriesTest {
         assertThat(allowed.routes().all())
                 .allMatch(each -> Objects.requireNonNull(each.rule().directory()).isConfined());
         String text = "sites: { a: " + path.replace("ROOT", root.toString()) + " }";
-        assertThatThrownBy(() -> settings.checkClusterOrigins(text))
+        assertThatThrownBy(() -> settings.checkClusterOrigins(text, ""))
                 .hasMessageContaining("--file-dirs");
     }
 
@@ -71,7 +71,7 @@ final class DirectoriesTest {
                 .hasMessageContaining("visitors could download");
         start(root.toString(), "--data-dir=" + root + "/.state");
         Settings settings = start("--file-dirs=" + root);
-        assertThatThrownBy(() -> settings.checkClusterOrigins("sites: { a: " + root + " }"))
+        assertThatThrownBy(() -> settings.checkClusterOrigins("sites: { a: " + root + " }", ""))
                 .hasMessageContaining("visitors could download");
     }
 

@@ -59,7 +59,7 @@ class DocumentedFilesTest {
                         example.lines());
         if (example.isOfOrigins()) {
             Files.writeString(directory.resolve("500.html"), "An example names this file.");
-            OriginsFile.read(file);
+            OriginsFile.read(file).checkAgainst(Origins.NONE);
         } else {
             NodesFileTest.read(file);
         }

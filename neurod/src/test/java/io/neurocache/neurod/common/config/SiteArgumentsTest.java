@@ -238,11 +238,11 @@ class SiteArgumentsTest {
         start("FOLDER");
         String withFolder = active;
         start(LOCAL);
-        read(LOCAL).checkClusterOrigins(withFolder);
+        read(LOCAL).checkClusterOrigins(withFolder, "");
 
         start("localhost:4000");
 
-        assertThatThrownBy(() -> read("localhost:4000").checkClusterOrigins(withFolder))
+        assertThatThrownBy(() -> read("localhost:4000").checkClusterOrigins(withFolder, ""))
                 .hasMessageContaining("--file-dirs");
     }
 
@@ -474,7 +474,7 @@ class SiteArgumentsTest {
         start("FOLDER/sub");
         start("FOLDER/sub --observe");
 
-        assertThatThrownBy(() -> read("FOLDER/sub --observe").checkClusterOrigins(withParent))
+        assertThatThrownBy(() -> read("FOLDER/sub --observe").checkClusterOrigins(withParent, ""))
                 .hasMessageContaining("--file-dirs");
     }
 

@@ -224,14 +224,6 @@ class SiteEditorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"=a,b", "+=a*,b", "=[a,b]", "=[a]", "=[a,"})
-    void aListIsNotMistakenForOneValue(String value) {
-        SiteEditor file = new SiteEditor("sites: { a: b }");
-        assertThatThrownBy(() -> file.set("a", List.of(), "pass-cookies" + value))
-                .hasMessageContaining("pass-cookies+=VALUE");
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {" []", " [a, b]", "\n      - a\n      - b", "\n    - a\n    - b"})
     void aValueReplacesAList(String list) {
         String file = "sites:\n  a:\n    pass-cookies:%s\n    # The shop.\n    origin: b\n";
@@ -403,7 +395,16 @@ class SiteEditorTest {
 
         assertThatThrownBy(() -> file.set("example.com", List.of("/admin/ "), "ttl=1h"))
                 .hasMessageContaining("ends with a space");
-        assertThatThrownBy(() -> file.set("example.com", List.of(), "ignore-query=a, b"))
-                .hasMessageContaining("takes one value");
+    }
+
+    @Test
+    void anEscapedCommaIsStoredAsTyped() {
+        SiteEditor file = new SiteEditor("sites: { example.com: 'localhost:3000' }");
+
+        SiteEditor edited = file.set("example.com", List.of(), "ignore-query=a\\,b");
+
+        assertThat(SiteEditor.value(edited.settings("example.com"), "ignore-query"))
+                .map(SiteEditor::scalars)
+                .contains(List.of("a\\,b"));
     }
 }

@@ -172,26 +172,6 @@ final class SitesReaderTest {
                         "origins.yaml:3: origin in the route for \"/img/a/*\" is never" + " used");
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {
-                "^/admin/.*$;/admin/**",
-                "^/admin;/admin**",
-                "~* \\.(jpg|png)$;*.{jpg,png}",
-                "\\.php$;*.php",
-                "^/(\\d+)$;/img/** and *.{css,js}",
-            })
-    void rejectsARegexAndSuggestsAPattern(String expression, String pattern) throws Exception {
-        String file =
-                "sites: [{ hosts: a.example, origin: http://a, routes: [{ cache: off, path: '"
-                        + expression
-                        + "' }] }]";
-        String error = errors(file).getFirst();
-        assertThat(error)
-                .endsWith("regular expressions are not supported; use patterns like " + pattern);
-    }
-
     @Test
     void portErrorsListAcceptedValues() throws Exception {
         String site = "sites: { a.example: http://a }\n";
@@ -716,7 +696,7 @@ final class SitesReaderTest {
                 "sites: { https://a.example: http://b }|host \"https://a.example\": must be a host"
                         + " name without a scheme or path",
                 "sites: { a.example: b }|a.example \"b\": an origin must be http://HOST",
-                "sites: { 'a b': http://b }|host \"a b\": \"a b\" is not a host name",
+                "sites: { 'a!b': http://b }|host \"a!b\": \"a!b\" is not a host name",
                 "sites: [{ hosts: *.example, origin: http://b }]|quote a value that starts with *",
                 "sites: [{ hosts: a, origin: http://b, routes: 1 }]|\"routes\" must be a list of"
                         + " routes",

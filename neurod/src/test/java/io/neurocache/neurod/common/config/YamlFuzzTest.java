@@ -81,6 +81,8 @@ final class YamlFuzzTest {
         if (origins != null) {
             assertThat(origins.warnings())
                     .allMatch(line -> line.startsWith(OriginsFile.SHARED + ":"));
+            // Whatever a node has started with, it can reload.
+            origins.checkAgainst(origins);
             checkSameMeaning(reformatted(text), origins);
             checkEditor(text, origins);
         }
@@ -135,9 +137,11 @@ final class YamlFuzzTest {
     }
 
     private static void checkSameMeaning(String text, Origins expected) {
-        assertThat(Optional.ofNullable(parse(text)).map(Origins::describe))
+        Optional<Origins> parsed = Optional.ofNullable(parse(text));
+        assertThat(parsed.map(Origins::describe)).as("%s", text).contains(expected.describe());
+        assertThat(RuleFlaw.added(expected.flaws(), parsed.orElseThrow().flaws()))
                 .as("%s", text)
-                .contains(expected.describe());
+                .isEmpty();
     }
 
     /** Returns the same tree in SnakeYAML's flow style, with every value in quotes. */
