@@ -31,6 +31,7 @@ record CurrentProblems(Health health) {
                     "origin-clock",
                     "page-personalized",
                     "reload-failed",
+                    "rule-cannot-match",
                     "restart-needed",
                     "certificate-unusable",
                     "backup-failed",

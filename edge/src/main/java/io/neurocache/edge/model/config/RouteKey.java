@@ -276,7 +276,7 @@ public final class RouteKey<T> {
      * of the cache.
      */
     public static final RouteKey<List<Glob>> IGNORE_FORMS =
-            list("ignore-forms", 64, Glob::of)
+            names("ignore-forms", 64, Glob::of, NameKind.PATH)
                     .byDefault(List.of())
                     .opensUnless(List::isEmpty)
                     .scope(Scope.OWN_ORIGIN);
@@ -286,7 +286,7 @@ public final class RouteKey<T> {
      * a page that is shared.
      */
     public static final RouteKey<List<PrecedingText>> IGNORE_RANDOM =
-            list("ignore-random", 16, PrecedingText::parse)
+            names("ignore-random", 16, PrecedingText::parse, NameKind.PAGE_TEXT)
                     .byDefault(List.of())
                     .opensUnless(List::isEmpty)
                     .scope(Scope.OWN_ORIGIN);

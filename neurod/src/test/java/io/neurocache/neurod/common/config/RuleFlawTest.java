@@ -37,6 +37,7 @@ final class RuleFlawTest {
                     pass-cookies: '[x,y]' → [x, y]
                     key-cookies: 'x y' → [x, y]
                     ignore-query: 'utm_*, !fbclid' → [utm_*, "!fbclid"]
+                    ignore-forms: '/x, /y' → [/x, /y]
                     prefetch-query: 'p&q' → [p, q]
                     headers: { X-A|X-B: '' } → its own entry
                     request-headers: { X-A|X-B: '' } → its own entry
@@ -98,6 +99,14 @@ final class RuleFlawTest {
                 .contains("| is matched literally");
         assertThat(origins.warningsSince(Origins.NONE)).hasSize(1);
         assertThat(origins.warningsSince(origins)).isEmpty();
+    }
+
+    @Test
+    void severalTextsInOneEntryGetAWarning() throws Exception {
+        assertThat(read(site("ignore-random: data-id, nonce")).warnings())
+                .singleElement()
+                .asString()
+                .contains("read as one text");
     }
 
     @Test
