@@ -36,6 +36,7 @@ final class CurrentTimes {
         MINUTES
     }
 
+    /** A current time in the text, and what takes its place besides a gap. */
     private record Place(Form form, int start, int end, String replacement) {}
 
     private final String text;

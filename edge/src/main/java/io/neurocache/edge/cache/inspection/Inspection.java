@@ -216,13 +216,17 @@ final class Inspection {
         if (!isWhole || (terms == null && !(isPage() && route.marks() != null))) {
             return null;
         }
-        if (isPage() || (isImage() && (isGuess() || isReadable()))) {
+        if (needsBody()) {
             label = Label.of(Reason.INCOMPLETE);
             return new Plan(
                     Body.kept(new byte[0]), bytesToRead(), bytesToRead(), ReadingCall.MAX_TIME);
         }
         label = judge(unread());
         return null;
+    }
+
+    private boolean needsBody() {
+        return isPage() || (isImage() && (isGuess() || isReadable()));
     }
 
     private int bytesToRead() {
@@ -251,11 +255,15 @@ final class Inspection {
             }
             return null;
         }
-        if (!isPage() && !(isImage() && isWhole && (isGuess() || isReadable()))) {
+        if (!isWhole || !needsBody()) {
             history.visitorGot(key, key, unread());
             return null;
         }
         label = null;
+        return planToConfirm();
+    }
+
+    private @Nullable Plan planToConfirm() {
         if (mayBeGuestPage) {
             return new Plan(
                     Body.kept(new byte[0]), bytesToRead(), GUEST_HOLD_BYTES, GUEST_HOLD_TIME);
@@ -324,11 +332,11 @@ final class Inspection {
         }
         // Any other response was too slow, for which its visitor may be to blame.
         boolean isRead = isComplete || body.size() == bytesToRead();
-        if (isOwn && expectsMarks() && !reader.hasMarks()) {
-            label = Label.of(Reason.UNMARKED);
+        if (expectsMarks() && !reader.hasMarks()) {
+            label = isOwn ? Label.of(Reason.UNMARKED) : label;
         } else if (isOwn && (isRead || isPage())) {
             label = judge(sample(reader, isComplete));
-        } else if (!isOwn && isRead && (reader.hasMarks() || !expectsMarks())) {
+        } else if (!isOwn && isRead) {
             visitorGot(sample(reader, isComplete));
         }
         if (isPage() && isGuess()) {

@@ -45,6 +45,7 @@ final class LimitedSlot {
      */
     private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Where a request stands in relation to its slot. */
     private enum State {
         NEW,
         QUEUED,

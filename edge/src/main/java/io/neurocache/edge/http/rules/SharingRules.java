@@ -133,7 +133,12 @@ public final class SharingRules {
         return new SharingTerms(
                 hasLifetime ? Sender.ANONYMOUS : Sender.NODE,
                 isForEveryone && StatusCodes.isSuccess(head.status()),
-                !hasLifetime && Label.in(head.fields()).is(Label.FOREIGN_IMAGE));
+                isForeign(head.fields(), hasLifetime));
+    }
+
+    /** A revalidation can give an image a lifetime, after which it needs no proof. */
+    private static boolean isForeign(Fields response, boolean hasLifetime) {
+        return !hasLifetime && Label.in(response).is(Label.FOREIGN_IMAGE);
     }
 
     /**
