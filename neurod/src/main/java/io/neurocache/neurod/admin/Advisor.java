@@ -224,10 +224,10 @@ record Advisor(
 
     private static Obstacle obstacleOf(Everywhere pages) {
         Kind kind =
-                switch (pages.reason()) {
+                switch (pages.cause()) {
                     case FORM -> Kind.FORM;
                     case QUERY -> Kind.QUERY;
-                    default -> Kind.SET_COOKIE;
+                    case SAME_COOKIE -> Kind.SET_COOKIE;
                 };
         return new Obstacle(kind, "");
     }

@@ -119,29 +119,44 @@ enum PrivacyBug implements SimulatedBug {
     EARLIER_END_TAG_HIDES_THE_CUT(
             52, "edge/cache/inspection/PageEnd.java", "[page.openRoots > 0]", "false"),
     CHALLENGE_WITH_A_LIFETIME_IS_STORED(
-            38, "edge/cache/inspection/Proof.java", "if ([outline.matches(reference)] ||", "true"),
+            38,
+            "edge/cache/inspection/OutlineCheck.java",
+            "if ([outline.matches(reference)] ||",
+            "true"),
 
     // The proof for a response without a lifetime.
     PAGE_IS_STORED_WITHOUT_PROOF(
-            52, "edge/cache/inspection/Proof.java", "if ([!page.matches(reference)] &&", "false"),
+            Site.GENERIC,
+            52,
+            "edge/cache/inspection/Proof.java",
+            "if ([!page.matches(reference)] &&",
+            "false"),
     NUMBERS_ARE_HARMLESS(
+            Site.GENERIC,
             52,
             "edge/cache/inspection/PageText.java",
             "withoutDurations([withoutValues(page, nonces(html, response), accepted)])",
             "page.replaceAll(\"\\\\d+\", \"0\")"),
     SCRIPT_CONFIRMS_A_PAGE(
+            Site.GENERIC,
             52,
             "edge/cache/inspection/Inspection.java",
             "isWhole && [Browsers.haveSent(sent)]",
             "true"),
     FORM_LOSES_ITS_COOKIE(
+            Site.GENERIC,
             52,
             "edge/cache/inspection/BodyReader.java",
             "[!response.contains(\"Set-Cookie\")]",
             "true"),
     REFERRAL_LOSES_ITS_COOKIE(
-            52, "edge/cache/inspection/Proof.java", "[page.sharesCookieWith(reference)]", "false"),
+            Site.GENERIC,
+            52,
+            "edge/cache/inspection/Proof.java",
+            "[page.sharesCookieWith(reference)]",
+            "false"),
     COPY_KEEPS_ITS_COOKIE(
+            Site.GENERIC,
             52,
             new Place(
                     "edge/http/rules/GuestPages.java",
@@ -152,15 +167,25 @@ enum PrivacyBug implements SimulatedBug {
                     "case REFUSE -> [false];",
                     "GuestPages.isGuestPage(response, policy)")),
     CHANGED_PAGE_COVERS_AN_OUTAGE(
+            Site.GENERIC,
             52,
             "edge/cache/fill/Validation.java",
             "[label.retires(stale.head().fields())]",
             "false"),
     IMAGE_IS_KNOWN_BY_ITS_TYPE(
-            52, "edge/cache/inspection/BodyReader.java", "long whole = [hash] +", "0"),
+            Site.GENERIC,
+            52,
+            "edge/cache/inspection/BodyReader.java",
+            "long whole = [hash] +",
+            "0"),
     HOTLINK_CONFIRMS_FOR_OWN_PAGES(
-            52, "edge/cache/request/CacheRequest.java", "[terms.isForeign()]", "false"),
+            Site.GENERIC,
+            52,
+            "edge/cache/request/CacheRequest.java",
+            "[terms.isForeign()]",
+            "false"),
     QUERY_GETS_A_LIFETIME(
+            Site.GENERIC,
             52,
             "edge/cache/inspection/Inspection.java",
             "&& [!route.mayRefreshQueryOf(request.key())]",
@@ -168,21 +193,43 @@ enum PrivacyBug implements SimulatedBug {
 
     // The second render on a site that is kept warm
     WARM_PAGE_NEEDS_NO_TITLE(
-            52, "edge/cache/inspection/Proof.java", "[copy.title() == page.title()]", "true"),
+            Site.WARM,
+            52,
+            "edge/cache/inspection/Proof.java",
+            "[copy.title() == page.title()]",
+            "true"),
     WARM_PAGE_NEEDS_NO_SECOND_RENDER(
+            Site.WARM,
             52,
             "edge/cache/inspection/Proof.java",
             "&& [!page.matches(firstRender)]",
             "firstRender == null");
 
+    /** The settings under which a bug can show. */
+    private enum Site {
+        USUAL,
+        GENERIC,
+        WARM
+    }
+
+    private final Site site;
     private final long seed;
     private final List<Place> places;
 
     PrivacyBug(long seed, String file, String text, String wrong) {
-        this(seed, new Place(file, text, wrong));
+        this(Site.USUAL, seed, file, text, wrong);
     }
 
     PrivacyBug(long seed, Place... places) {
+        this(Site.USUAL, seed, places);
+    }
+
+    PrivacyBug(Site site, long seed, String file, String text, String wrong) {
+        this(site, seed, new Place(file, text, wrong));
+    }
+
+    PrivacyBug(Site site, long seed, Place... places) {
+        this.site = site;
         this.seed = seed;
         this.places = List.of(places);
     }
@@ -203,15 +250,12 @@ enum PrivacyBug implements SimulatedBug {
                 && ServerSimulation.isPlain(candidate);
     }
 
-    /** The order of the constants decides which site a bug needs. */
     @Override
     public void run(long candidate) {
-        if (compareTo(WARM_PAGE_NEEDS_NO_TITLE) >= 0) {
-            NodeSimulation.liveWithWarmLogins(candidate, new TreeMap<>(), null);
-        } else if (compareTo(PAGE_IS_STORED_WITHOUT_PROOF) >= 0) {
-            NodeSimulation.liveWithGenericPreset(candidate, null);
-        } else {
-            NodeSimulation.liveWithLogins(candidate, null);
+        switch (site) {
+            case USUAL -> NodeSimulation.liveWithLogins(candidate, null);
+            case GENERIC -> NodeSimulation.liveWithGenericPreset(candidate, null);
+            case WARM -> NodeSimulation.liveWithWarmLogins(candidate, new TreeMap<>(), null);
         }
     }
 }

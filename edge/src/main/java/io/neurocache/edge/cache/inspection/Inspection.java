@@ -4,7 +4,9 @@ import io.neurocache.base.Crawlers;
 import io.neurocache.edge.cache.inspection.ReadingCall.Plan;
 import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.cache.inspection.Render.Outline;
+import io.neurocache.edge.cache.inspection.RenderHistory.Note;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
+import io.neurocache.edge.cache.inspection.RenderHistory.Witness;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.ServedRange;
 import io.neurocache.edge.http.Cookies;
@@ -28,10 +30,10 @@ import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.PageProblems;
+import io.neurocache.edge.model.insight.PageProblems.Cause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It is a page without the marks that its application is known to have.
  *   <li>It is a page that has been cut off, or that the node could not read to its end.
  *   <li>It is a page that needs proof, sets a cookie and has a form that writes.
- *   <li>It fails the comparison in {@link Proof}.
+ *   <li>It fails its {@link Proof}, or the {@link OutlineCheck} if it needs none.
  * </ol>
  *
  * <p>A visitor's response is never stored if its lifetime is a guess, but it makes the node send
@@ -85,7 +87,7 @@ final class Inspection {
     /** The terms on which the response would be shared, or null if it is not cacheable. */
     private @Nullable SharingTerms terms;
 
-    /** The label, or null while it depends on something that has not been read yet. */
+    /** The label, or null while it depends on a visitor's body or on the node's second render. */
     private @Nullable Label label = Label.NONE;
 
     Inspection(PageInspector inspector, CallWrapper.Request request, Route route) {
@@ -105,7 +107,7 @@ final class Inspection {
     }
 
     private boolean isInDoubt() {
-        return !history.note("doubt " + urlKey).isEmpty();
+        return !history.note(urlKey, Note.DOUBT).isEmpty();
     }
 
     private boolean isForGuest() {
@@ -139,7 +141,7 @@ final class Inspection {
         length = range.length();
         if (!findTerms(new ResponseHead(200, head.fields()))) {
             label = Label.of(Reason.QUERY);
-            notePage(Reason.QUERY, queryNames());
+            notePage(Cause.QUERY, route.unlistedParameters(request.key()));
             return null;
         }
         boolean isWhole =
@@ -195,20 +197,11 @@ final class Inspection {
      * none.
      */
     private String variantKey(Fields stored) {
-        String note = "vary " + urlKey;
         if (!isOwn) {
-            history.setNote(note, String.join(",", VaryKey.nominated(stored)));
+            history.setNote(urlKey, Note.VARY, String.join(",", VaryKey.nominated(stored)));
         }
         Fields sent = route.filterCookies(request.head().fields());
-        return urlKey + VaryKey.identify(Tokens.list(history.note(note)), sent);
-    }
-
-    private List<String> queryNames() {
-        return Stream.of(url().target().split("[?&;]", -1))
-                .skip(1)
-                .filter(parameter -> !route.mayRefreshQueryOf("?" + parameter))
-                .map(parameter -> parameter.split("=", 2)[0])
-                .toList();
+        return urlKey + VaryKey.identify(Tokens.list(history.note(urlKey, Note.VARY)), sent);
     }
 
     /** A part is not judged, because it is either fetched again whole or is of a large file. */
@@ -256,7 +249,7 @@ final class Inspection {
             return null;
         }
         if (!isWhole || !needsBody()) {
-            history.visitorGot(key, key, unread());
+            history.visitorGot(key, Witness.READER, unread());
             return null;
         }
         label = null;
@@ -361,12 +354,12 @@ final class Inspection {
         }
         List<String> actions = reader.formActions(url());
         if (!actions.isEmpty()) {
-            notePage(Reason.FORM, actions);
+            notePage(Cause.FORM, actions);
             return reader.defective(Reason.FORM);
         }
         List<String> cookies = cookiesThatMatter();
         boolean hasSameCookie = history.verdict(key).defect() == Reason.SET_COOKIE;
-        notePage(hasSameCookie ? Reason.SET_COOKIE : null, List.of());
+        notePage(hasSameCookie ? Cause.SAME_COOKIE : null, List.of());
         return reader.exactPage(cookies, inspector.clock.wallMillis());
     }
 
@@ -389,23 +382,23 @@ final class Inspection {
     /**
      * Counts a browser's view of a page, and what keeps that page out of the cache, if anything.
      */
-    private void notePage(@Nullable Reason obstacle, List<String> names) {
+    private void notePage(@Nullable Cause obstacle, List<String> names) {
         if (!isOwn && Browsers.haveSent(request.head().fields())) {
             problems.pageRead(route.site(), url().target(), obstacle, names);
         }
     }
 
     private void visitorGot(Sample sample) {
-        String referenceKey = key;
+        Witness witness = Witness.READER;
         if (isImage() && sample.render() instanceof Exact image) {
             if (Browsers.haveSentFromOwnPage(request.head().fields(), request.key())) {
                 inspector.ownPageGot(request.key(), image.proof());
             } else {
-                referenceKey = Proof.foreign(key);
+                witness = Witness.FOREIGN;
             }
         }
         // In observe mode, a visitor's response stands in for the answer to the node's own request.
-        Render before = history.reference(referenceKey);
+        Render before = history.reference(key, witness);
         if (route.isObserved()
                 && before != null
                 && !sample.render().matches(before)
@@ -413,7 +406,7 @@ final class Inspection {
                 && history.verdict(key).equals(Label.NONE)) {
             var _ = history.reject(key, sample);
         } else {
-            history.visitorGot(key, referenceKey, sample);
+            history.visitorGot(key, witness, sample);
         }
     }
 
@@ -430,13 +423,15 @@ final class Inspection {
                     case Exact page when isPage() -> proof.ofPage(key, sample, page, ifProven);
                     case Exact image -> proof.ofImage(key, sample, image);
                     case Outline outline -> {
-                        Label found = proof.ofOutline(key, sample, outline);
+                        Label found =
+                                new OutlineCheck(history, request, route)
+                                        .judge(key, sample, outline);
                         yield found.equals(Label.NONE) ? ifProven : found;
                     }
                 };
         if (result != null) {
             boolean isAccepted = result.defect() == null;
-            history.setNote("doubt " + urlKey, isAccepted ? "" : "rejected");
+            history.setNote(urlKey, Note.DOUBT, isAccepted ? "" : "rejected");
             if (isAccepted) {
                 problems.accepted(route.site(), request.key());
             }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.inspection;
 
+import io.neurocache.edge.cache.inspection.RenderHistory.Note;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
@@ -101,12 +102,12 @@ public final class PageInspector implements CallWrapper {
      * @param proof the proof in the copy's label
      */
     public boolean hasOwnPageGot(String key, String proof) {
-        return !history.note(key + ' ' + proof).isEmpty();
+        return !history.note(key + proof, Note.OWN_IMAGE).isEmpty();
     }
 
     /** Records what {@link #hasOwnPageGot} returns. */
     void ownPageGot(String key, String proof) {
-        history.setNote(key + ' ' + proof, "confirmed");
+        history.setNote(key + proof, Note.OWN_IMAGE, "confirmed");
     }
 
     /** Forgets why pages are not stored. Call this when the configuration changes. */

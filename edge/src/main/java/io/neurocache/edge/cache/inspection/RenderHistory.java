@@ -65,6 +65,28 @@ final class RenderHistory {
      */
     record Sample(Render render, @Nullable PageText text, Label defect) {}
 
+    /** Whose render a reference is. */
+    enum Witness {
+        /** A browser on one of the site's own pages, or any visitor if no proof is needed. */
+        READER,
+        /** Another site's page or an app, which may get the same placeholder as the node. */
+        FOREIGN,
+        /** The node itself, when it last stored a page that is kept warm. This outlasts a purge. */
+        WARM_COPY
+    }
+
+    /** The kinds of facts that are kept about a URL, whatever its variant. */
+    enum Note {
+        /** The names in the Vary header that a visitor last got, separated by commas. */
+        VARY,
+        /** Any text, if the node's latest answer was rejected. */
+        DOUBT,
+        /**
+         * Any text, if one of the site's own pages has got the image. Its URL includes the proof.
+         */
+        OWN_IMAGE
+    }
+
     /** The recent history of a variant that cannot be stored at the moment. */
     private static final class Doubt {
         /** The node's answer, until a visitor's response has been compared with it. */
@@ -88,28 +110,32 @@ final class RenderHistory {
         this.hash = hash;
     }
 
-    /** Returns the last render that visitors got, or null if none is remembered. */
-    @Nullable Render reference(String key) {
-        return references.get(hash.applyAsLong(key), clock.nanoTime()) instanceof Render render
+    /** Returns the last render that a witness got, or null if none is remembered. */
+    @Nullable Render reference(String key, Witness witness) {
+        return references.get(hashOf(key, witness), clock.nanoTime()) instanceof Render render
                 ? render
                 : null;
     }
 
-    private void setReference(String key, Render render) {
-        references.put(hash.applyAsLong(key), render, clock.nanoTime() + KEPT.toNanos());
+    private void setReference(String key, Witness witness, Render render) {
+        references.put(hashOf(key, witness), render, clock.nanoTime() + KEPT.toNanos());
+    }
+
+    private long hashOf(String key, Enum<?> kind) {
+        return hash.applyAsLong(key) + kind.name().hashCode();
     }
 
     /** Returns a fact about a URL, or an empty string if it is not remembered. */
-    String note(String name) {
-        return notes.get(hash.applyAsLong(name), clock.nanoTime()) instanceof String fact
-                ? fact
-                : "";
+    String note(String url, Note kind) {
+        return notes.get(hashOf(url, kind), clock.nanoTime()) instanceof String fact ? fact : "";
     }
 
-    /** Remembers a fact that many URLs have in common, or forgets it if it is empty. */
-    void setNote(String name, String fact) {
-        if (!fact.isEmpty() || !note(name).isEmpty()) {
-            notes.put(hash.applyAsLong(name), fact.intern(), clock.nanoTime() + KEPT.toNanos());
+    /**
+     * Remembers a fact about a URL, or forgets it if it is empty. Many URLs have the same facts.
+     */
+    void setNote(String url, Note kind, String fact) {
+        if (!fact.isEmpty() || !note(url, kind).isEmpty()) {
+            notes.put(hashOf(url, kind), fact.intern(), clock.nanoTime() + KEPT.toNanos());
         }
     }
 
@@ -135,12 +161,8 @@ final class RenderHistory {
         return doubt.refuted != null && doubt.refutedUntilNanos - clock.nanoTime() > 0;
     }
 
-    /**
-     * Records the response to a visitor's request.
-     *
-     * @param referenceKey the key under which the response confirms the node's answers
-     */
-    void visitorGot(String key, String referenceKey, Sample sample) {
+    /** Records the response to a visitor's request. */
+    void visitorGot(String key, Witness witness, Sample sample) {
         // Finding the differences takes a while, so it is done without the lock.
         Sample answer = pendingAnswer(key);
         Difference difference =
@@ -150,7 +172,7 @@ final class RenderHistory {
                                 && !answer.render.matches(sample.render)
                         ? Differences.between(answer.text, sample.text)
                         : Difference.UNKNOWN;
-        record(key, referenceKey, sample, difference);
+        record(key, witness, sample, difference);
     }
 
     private synchronized @Nullable Sample pendingAnswer(String key) {
@@ -159,11 +181,11 @@ final class RenderHistory {
     }
 
     private synchronized void record(
-            String key, String referenceKey, Sample sample, Difference difference) {
+            String key, Witness witness, Sample sample, Difference difference) {
         Doubt doubt = doubtAbout(key);
         if (sample.defect.equals(Label.NONE)) {
-            Render before = reference(referenceKey);
-            setReference(referenceKey, sample.render);
+            Render before = reference(key, witness);
+            setReference(key, witness, sample.render);
             if (doubt.answer != null) {
                 doubt.verdict =
                         compare(doubt, doubt.answer.render, sample, before).with(difference);
@@ -193,8 +215,7 @@ final class RenderHistory {
     }
 
     /**
-     * Returns whether two visitors' responses, the later of which has no defect, bear a verdict
-     * out.
+     * Returns whether two visitors' responses, the later of which has no defect, confirm a verdict.
      */
     private static boolean stillHolds(Label verdict, Render render, @Nullable Render before) {
         return switch (verdict.defect()) {
@@ -206,9 +227,9 @@ final class RenderHistory {
     }
 
     /** Records that the answer to the node's own request may be stored. */
-    synchronized void accept(String key, String referenceKey, Render render) {
+    synchronized void accept(String key, Witness witness, Render render) {
         doubts.remove(key);
-        setReference(referenceKey, render);
+        setReference(key, witness, render);
     }
 
     /** Records that the answer to the node's own request is not stored, and returns why. */

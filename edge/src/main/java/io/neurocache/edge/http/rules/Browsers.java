@@ -17,9 +17,8 @@ public final class Browsers {
      */
     public static boolean haveSent(Fields request) {
         String userAgent = Objects.requireNonNullElse(request.first("User-Agent"), "");
-        return userAgent.startsWith("Mozilla/")
+        return Crawlers.isBrowser(userAgent)
                 && !userAgent.contains("compatible;")
-                && !Crawlers.matches(userAgent)
                 && (request.contains("Accept-Language")
                         || request.contains("Sec-Fetch-Dest")
                         || String.valueOf(request.first("Accept")).startsWith("text/html"));

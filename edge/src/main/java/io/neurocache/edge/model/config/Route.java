@@ -667,16 +667,23 @@ public final class Route {
     }
 
     /**
-     * Returns whether the node may refresh a URL as far as its query is concerned. Links with a
-     * query often perform an action, and an application answers any query that a client invents.
+     * Returns whether a URL's query only names a page, so that the node may refresh it, and the
+     * generic preset may give it a lifetime. Other links with a query often perform an action, and
+     * an application answers any query that a client invents.
      */
     public boolean mayRefreshQueryOf(String key) {
+        return unlistedParameters(key).isEmpty();
+    }
+
+    /** Returns the names in a cache key's query that {@code prefetch-query} does not list. */
+    public List<String> unlistedParameters(String key) {
         int mark = key.indexOf('?');
-        List<Glob> names = get(RouteKey.PREFETCH_QUERY);
         return mark < 0
-                || Stream.of(key.substring(mark + 1).split("[&;]", -1))
+                ? List.of()
+                : Stream.of(key.substring(mark + 1).split("[&;]", -1))
                         .map(parameter -> parameter.split("=", 2)[0])
-                        .allMatch(name -> names.stream().anyMatch(each -> each.matches(name)));
+                        .filter(name -> !Glob.anyMatches(get(RouteKey.PREFETCH_QUERY), name))
+                        .toList();
     }
 
     /**
@@ -787,8 +794,7 @@ public final class Route {
     }
 
     /**
-     * Returns whether one of the site's own pages has got the same image from the origin as a copy
-     * holds that only others had confirmed.
+     * Returns whether one of the site's own pages has confirmed a stored image.
      *
      * @param proof the proof in the copy's label
      */

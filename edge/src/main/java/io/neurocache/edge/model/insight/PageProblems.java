@@ -63,19 +63,26 @@ public final class PageProblems {
             String site, String url, Reason reason, Difference difference, boolean hasForms)
             implements Problem {}
 
+    /** The things that can keep all of a site's pages out of the cache. */
+    public enum Cause {
+        FORM,
+        QUERY,
+        /** The page gives every guest the same cookie. */
+        SAME_COOKIE
+    }
+
     /**
-     * At least four of five pages have a form, a query, or a cookie that is the same for everyone.
+     * At least four of five pages are not cached for the same cause.
      *
-     * @param reason {@link Reason#FORM}, {@link Reason#QUERY} or {@link Reason#SET_COOKIE}
      * @param names the actions or the parameters that most of those pages share. They may include
      *     {@link #ESSENTIAL}, and an empty string for one that cannot be named.
      */
-    public record Everywhere(String site, Reason reason, List<String> names) implements Problem {}
+    public record Everywhere(String site, Cause cause, List<String> names) implements Problem {}
 
     /** What kept a page out of the cache when the node last read it, if anything. */
-    private record Page(@Nullable Reason obstacle, List<String> names) {
+    private record Page(@Nullable Cause obstacle, List<String> names) {
         boolean hasExemptibleForm() {
-            return obstacle == Reason.FORM && !names.contains(ESSENTIAL);
+            return obstacle == Cause.FORM && !names.contains(ESSENTIAL);
         }
     }
 
@@ -97,14 +104,14 @@ public final class PageProblems {
      * Records that a browser has opened a page.
      *
      * @param target the page's path and query
-     * @param obstacle one of the reasons of {@link Everywhere}, or null
+     * @param obstacle what keeps the page out of the cache, or null
      * @param names the paths to which the page's forms are sent, or the names in its query
      */
     public synchronized void pageRead(
-            String site, String target, @Nullable Reason obstacle, List<String> names) {
+            String site, String target, @Nullable Cause obstacle, List<String> names) {
         var pages = sites.computeIfAbsent(site, _ -> new Site()).pages;
         List<String> kept =
-                names.contains(ESSENTIAL) && obstacle == Reason.FORM
+                names.contains(ESSENTIAL) && obstacle == Cause.FORM
                         ? List.of(ESSENTIAL)
                         : names.stream()
                                 .map(PageProblems::plain)
@@ -197,15 +204,15 @@ public final class PageProblems {
         if (known == null) {
             return null;
         }
-        for (Reason reason : List.of(Reason.FORM, Reason.QUERY, Reason.SET_COOKIE)) {
+        for (Cause cause : Cause.values()) {
             List<Page> pages =
-                    known.pages.values().stream().filter(page -> page.obstacle == reason).toList();
+                    known.pages.values().stream().filter(page -> page.obstacle == cause).toList();
             if (pages.size() >= MIN_PAGES && 5 * pages.size() >= 4 * known.pages.size()) {
                 Map<String, Integer> counts = new TreeMap<>();
                 pages.forEach(
                         page -> page.names.forEach(name -> counts.merge(name, 1, Integer::sum)));
                 counts.values().removeIf(count -> 2 * count <= pages.size());
-                return new Everywhere(site, reason, List.copyOf(counts.keySet()));
+                return new Everywhere(site, cause, List.copyOf(counts.keySet()));
             }
         }
         return null;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     development certificates
  * @param webhook the URL to which incidents are posted, or null if notifications are off
  * @param recognizable the hosts of the sites that leave the choice of a preset to the node
- * @param flaws the rules that cannot match, or that probably match something else than intended
+ * @param flaws the rules that cannot match, or that probably match something other than intended
  * @param file the path of origins.yaml, or an empty string if no file is used
  * @param text the YAML from which this configuration was parsed. It may contain secrets.
  */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A rule in origins.yaml that cannot match, or that probably matches something else than intended.
+ * A rule in origins.yaml that cannot match, or that probably matches something other than intended.
  * A change must not add a rule that cannot match. A configuration that already has one stays
  * usable, because an upgrade would otherwise take its sites down.
  *

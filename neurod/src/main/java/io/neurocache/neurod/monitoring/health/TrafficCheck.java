@@ -178,14 +178,14 @@ final class TrafficCheck {
                         + HostMap.inWords(site)
                         + " %s, so hardly any page is cached.";
         String hint = UnfitPages.forAll(pages).inOneLine();
-        return switch (pages.reason()) {
+        return switch (pages.cause()) {
             case FORM ->
                     Kind.FORMS_EVERYWHERE.about(
                             site, message.formatted("has a form that may need a session"), hint);
             case QUERY ->
                     Kind.QUERIES_EVERYWHERE.about(
                             site, message.formatted("has a query in its URL"), hint);
-            default ->
+            case SAME_COOKIE ->
                     Kind.COOKIES_EVERYWHERE.about(
                             site, message.formatted("gives all guests the same cookie"), hint);
         };

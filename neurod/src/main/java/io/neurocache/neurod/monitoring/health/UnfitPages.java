@@ -21,9 +21,9 @@ public final class UnfitPages {
 
     /** What to do about a page with a form, if the node knows no more than that. */
     public static final String FOR_FORM =
-            "This keeps the form working. No setting can cache a page whose form needs a session,"
-                    + " as the forms for a login or a cart do. If a form works in a browser"
-                    + " that blocks cookies, add its action to the site's ignore-forms setting.";
+            "This keeps the form working. If guests never submit it, or if it works in a browser"
+                    + " that blocks cookies, add its action to the site's ignore-forms setting. A"
+                    + " form with a password always keeps its page out of the cache.";
 
     /** What to do about a page whose URL has a query. */
     public static final String FOR_QUERY =
@@ -55,7 +55,7 @@ public final class UnfitPages {
                     + " put it back into the key with an entry such as \"!utm_source\" in"
                     + " ignore-query.";
 
-    /** What to do about an origin that gives the node something else than its visitors. */
+    /** What to do about an origin that gives the node something other than its visitors. */
     public static final String FOR_OTHER_RESPONSE =
             "Exempt the address 192.88.99.1 and the user agent NeuroCache from bot filters and"
                 + " hotlink protection, but do not give them access to restricted pages. If the"
@@ -79,7 +79,7 @@ public final class UnfitPages {
 
     /** Says what to do about an obstacle that nearly all of a site's pages have. */
     public static Remedy forAll(Everywhere pages) {
-        return switch (pages.reason()) {
+        return switch (pages.cause()) {
             case FORM -> forForms(pages);
             case QUERY ->
                     remedy(
@@ -89,7 +89,7 @@ public final class UnfitPages {
                                 + " name a page, run:",
                             pages,
                             "prefetch-query");
-            default -> new Remedy(FOR_SAME_COOKIE, "");
+            case SAME_COOKIE -> new Remedy(FOR_SAME_COOKIE, "");
         };
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.insight.PageProblems;
+import io.neurocache.edge.model.insight.PageProblems.Cause;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,7 @@ class PageFindingsTest {
         return TrafficCheck.describe(problems.current().getFirst()).hint();
     }
 
-    private String hintIfEveryPageHas(Reason obstacle, String name) {
+    private String hintIfEveryPageHas(Cause obstacle, String name) {
         for (int page = 0; page < 5; page++) {
             problems.pageRead("example.com", "/" + page, obstacle, List.of(name));
         }
@@ -35,23 +36,23 @@ class PageFindingsTest {
 
     @Test
     void onlyAnActionThatIsSafeToIgnoreIsPutIntoACommand() {
-        assertThat(hintIfEveryPageHas(Reason.FORM, "/news"))
+        assertThat(hintIfEveryPageHas(Cause.FORM, "/news"))
                 .endsWith("'example.com' ignore-forms+=/news");
-        assertThat(hintIfEveryPageHas(Reason.FORM, "/$(reboot)"))
+        assertThat(hintIfEveryPageHas(Cause.FORM, "/$(reboot)"))
                 .doesNotContain("neuroctl", "reboot");
-        assertThat(hintIfEveryPageHas(Reason.FORM, PageProblems.ESSENTIAL))
+        assertThat(hintIfEveryPageHas(Cause.FORM, PageProblems.ESSENTIAL))
                 .doesNotContain("neuroctl");
-        assertThat(hintIfEveryPageHas(Reason.FORM, "/basket")).startsWith("No setting can");
+        assertThat(hintIfEveryPageHas(Cause.FORM, "/basket")).startsWith("No setting can");
     }
 
     @Test
     void aQueryOnEveryPageGetsACommandAndACookieGetsAWarning() {
-        assertThat(hintIfEveryPageHas(Reason.QUERY, "id"))
+        assertThat(hintIfEveryPageHas(Cause.QUERY, "id"))
                 .contains("vote")
                 .endsWith("'example.com' prefetch-query+=id");
-        assertThat(hintIfEveryPageHas(Reason.QUERY, "a;reboot"))
+        assertThat(hintIfEveryPageHas(Cause.QUERY, "a;reboot"))
                 .doesNotContain("neuroctl", "reboot");
-        assertThat(hintIfEveryPageHas(Reason.SET_COOKIE, "")).contains("referral", "pass-cookies");
+        assertThat(hintIfEveryPageHas(Cause.SAME_COOKIE, "")).contains("referral", "pass-cookies");
     }
 
     @Test
@@ -72,9 +73,9 @@ class PageFindingsTest {
                         + " 'ignore-random+=name form'";
         assertThat(hint()).endsWith(command);
 
-        problems.pageRead("example.com", "/login", Reason.FORM, List.of(PageProblems.ESSENTIAL));
+        problems.pageRead("example.com", "/login", Cause.FORM, List.of(PageProblems.ESSENTIAL));
         assertThat(hint()).endsWith(command);
-        problems.pageRead("example.com", "/issue", Reason.FORM, List.of("/watch"));
+        problems.pageRead("example.com", "/issue", Cause.FORM, List.of("/watch"));
         assertThat(hint()).contains("nothing but read").endsWith(command + " 'ignore-forms+=/**'");
     }
 
