@@ -49,7 +49,7 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            2173,
+            6042,
             "edge/cache/fill/ResponseRules.java",
             "mayResume = [terms.allowStoringFrom(request.sender())];",
             "true"),
@@ -111,7 +111,7 @@ enum PrivacyBug implements SimulatedBug {
             "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
             ""),
     RANGE_REQUEST_IS_REPEATED(
-            210, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true"),
+            218, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true"),
 
     // The inspection of the answer to the node's own request
     PAGE_THAT_IS_CUT_OFF_IS_STORED(
@@ -127,37 +127,37 @@ enum PrivacyBug implements SimulatedBug {
     // The proof for a response without a lifetime.
     PAGE_IS_STORED_WITHOUT_PROOF(
             Site.GENERIC,
-            52,
+            94,
             "edge/cache/inspection/Proof.java",
             "if ([!page.matches(reference)] &&",
             "false"),
     NUMBERS_ARE_HARMLESS(
             Site.GENERIC,
-            52,
+            94,
             "edge/cache/inspection/PageText.java",
             "withoutDurations([withoutValues(page, nonces(html, response), accepted)])",
             "page.replaceAll(\"\\\\d+\", \"0\")"),
     SCRIPT_CONFIRMS_A_PAGE(
             Site.GENERIC,
-            52,
+            94,
             "edge/cache/inspection/Inspection.java",
             "isWhole && [Browsers.haveSent(sent)]",
             "true"),
     FORM_LOSES_ITS_COOKIE(
             Site.GENERIC,
-            52,
+            210,
             "edge/cache/inspection/BodyReader.java",
             "[!response.contains(\"Set-Cookie\")]",
             "true"),
     REFERRAL_LOSES_ITS_COOKIE(
             Site.GENERIC,
-            52,
+            94,
             "edge/cache/inspection/Proof.java",
             "[page.sharesCookieWith(reference)]",
             "false"),
     COPY_KEEPS_ITS_COOKIE(
             Site.GENERIC,
-            52,
+            94,
             new Place(
                     "edge/http/rules/GuestPages.java",
                     "if ([!isGuestPage(response, policy)])",
@@ -168,25 +168,25 @@ enum PrivacyBug implements SimulatedBug {
                     "GuestPages.isGuestPage(response, policy)")),
     CHANGED_PAGE_COVERS_AN_OUTAGE(
             Site.GENERIC,
-            52,
+            94,
             "edge/cache/fill/Validation.java",
             "[label.retires(stale.head().fields())]",
             "false"),
     IMAGE_IS_KNOWN_BY_ITS_TYPE(
             Site.GENERIC,
-            52,
+            155,
             "edge/cache/inspection/BodyReader.java",
             "long whole = [hash] +",
             "0"),
     HOTLINK_CONFIRMS_FOR_OWN_PAGES(
             Site.GENERIC,
-            52,
+            94,
             "edge/cache/request/CacheRequest.java",
             "[terms.isForeign()]",
             "false"),
     QUERY_GETS_A_LIFETIME(
             Site.GENERIC,
-            52,
+            210,
             "edge/cache/inspection/Inspection.java",
             "&& [!route.mayRefreshQueryOf(request.key())]",
             "false"),
@@ -194,13 +194,13 @@ enum PrivacyBug implements SimulatedBug {
     // The second render on a site that is kept warm
     WARM_PAGE_NEEDS_NO_TITLE(
             Site.WARM,
-            52,
+            155,
             "edge/cache/inspection/Proof.java",
             "[copy.title() == page.title()]",
             "true"),
     WARM_PAGE_NEEDS_NO_SECOND_RENDER(
             Site.WARM,
-            52,
+            210,
             "edge/cache/inspection/Proof.java",
             "&& [!page.matches(firstRender)]",
             "firstRender == null");

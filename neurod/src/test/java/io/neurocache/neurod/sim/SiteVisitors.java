@@ -315,12 +315,15 @@ final class SiteVisitors {
         }
         Form form = random.chance(700) ? Form.HTML : Form.STATIC_FILE;
         Caching caching = random.nextBoolean() ? Caching.LONG : Caching.MODIFIED_EARLIER;
-        String method = random.chance(300) ? "POST" : "GET";
+        boolean wantsToWrite = random.chance(300);
         Person attacker =
                 Application.any(random, people)
                         .with(
                                 Application.PROVOKE,
                                 Application.any(random, List.of("200", "302", "404")));
+        // Under the generic preset, a signed-in visitor's write is an edit, which ends that cover.
+        boolean isEditor = settings.isGeneric() && attacker.isSignedIn();
+        String method = wantsToWrite && !isEditor ? "POST" : "GET";
         insist(
                 "OutageCopyStays",
                 () -> whyNoOutageCopy(nodes, application.publish(form, caching), method, attacker));
