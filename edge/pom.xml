@@ -142,6 +142,7 @@
             <phase>package</phase>
             <configuration>
               <includes>
+                <include>io/neurocache/edge/handler/access/KnownOwners*</include>
                 <include>io/neurocache/edge/server/MemoryServer*</include>
                 <include>io/neurocache/edge/testing/**</include>
               </includes>

@@ -183,7 +183,8 @@ class ShieldIT {
         for (int round = 0; round < 2; round++) {
             for (EdgeRig rig : rigs) {
                 page = "round " + round + " on node " + rigs.indexOf(rig);
-                assertThat(rig.ask("GET", "a", "/intranet")).endsWith(page);
+                assertThat(rig.ask("GET", "a", "/intranet", EdgeRig.BROWSER.toArray(String[]::new)))
+                        .endsWith(page);
             }
         }
     }
@@ -215,7 +216,8 @@ class ShieldIT {
 
     private static boolean isHit(EdgeRig rig, String path) {
         try {
-            return rig.ask("GET", "a", path).contains("; hit");
+            return rig.ask("GET", "a", path, EdgeRig.BROWSER.toArray(String[]::new))
+                    .contains("; hit");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -220,7 +220,10 @@ final class NotStored {
                             : "The origin responded with "
                                     + status
                                     + " and did not specify a lifetime.";
-            case SET_COOKIE -> "The response sets a cookie, which is meant for one visitor.";
+            case SET_COOKIE ->
+                    Label.in(lastHeaders(report)).defect() == reason
+                            ? "The page gives every guest the same cookie."
+                            : "The response sets a cookie, which is meant for one visitor.";
             case NOT_REUSABLE ->
                     "The origin " + NeverFresh.of(report).behavior + whyNotRevalidated(report);
             case UNMARKED ->

@@ -544,7 +544,7 @@ class UnfitPagesTest {
         start(GENERIC);
         visit(3, "User-Agent", "curl/8");
         assertThat(explain().code()).isEqualTo("unconfirmed");
-        assertThat(explain().change().text()).contains("in a browser", "curl");
+        assertThat(explain().change().text()).contains("in a browser's", "curl");
     }
 
     @Test

@@ -48,6 +48,18 @@ class OutageAfterEditTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, 303, error 502", "false, 303, old", "true, 200, old", "true, 403, old"})
+    void aSignedInVisitorsDeletionEndsTheCoverWithoutAPreset(
+            boolean isSignedIn, int status, String expected) throws Exception {
+        start("preset: none", "Cache-Control: max-age=600");
+        site.serve("/page", status, "Content-Type: text/html");
+
+        site.rig().send("DELETE", "/page", "", "Cookie", isSignedIn ? EDITOR : GUEST);
+
+        assertThat(pageInOutage()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "generic, /unpublish, error 502",
         "wordpress, /wp-json/wp/v2/posts/1, error 502",

@@ -275,7 +275,8 @@ class GenericPresetTest {
 
     @Test
     void otherLanguagesGetTheirOwnPagesButTheSameFiles() throws IOException {
-        rig.visitTwice("/p");
+        rig.visitTwice("/p", "Accept-Language", "en-US");
+        assertThat(status("/p")).contains("hit");
         assertThat(status("/p", "Accept-Language", "en-GB,en;q=0.9")).contains("hit");
         rig.visitTwice("/p", "Accept-Language", "de");
         assertThat(origin.requests().getLast().field("Accept-Language")).isEqualTo("de");

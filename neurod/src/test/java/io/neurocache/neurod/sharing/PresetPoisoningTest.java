@@ -138,10 +138,12 @@ class PresetPoisoningTest {
                 edge.ask("GET", HOST, "/a", BROWSER, name + ": <script>");
                 edge.ask("GET", HOST, "/a", BROWSER, name + ": <script>");
                 assertThat(edge.ask("GET", HOST, "/a", BROWSER)).doesNotContain("<script>");
-                edge.pass(Duration.ofMinutes(61));
+                edge.pass(Duration.ofMinutes(11));
             }
-            edge.ask("GET", HOST, "/a", BROWSER);
-            edge.ask("GET", HOST, "/a", BROWSER);
+            for (int visitor = 0; visitor < 9; visitor++) {
+                edge.ask("GET", HOST, "/a", BROWSER);
+                edge.pass(Duration.ofSeconds(6));
+            }
             // No browser gets the same bytes as the node if the page repeats the User-Agent.
             assertThat(edge.ask("GET", HOST, "/a", BROWSER))
                     .contains(name.equals("User-Agent") ? "detail=unlike-visitors" : "; hit")

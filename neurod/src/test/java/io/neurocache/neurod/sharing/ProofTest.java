@@ -171,9 +171,12 @@ class ProofTest {
                                         : "49 euros");
         for (int round = 0; round < 3; round++) {
             assertThat(visit(3)).allMatch(body -> body.contains("49 euros"));
-            rig.pass(Duration.ofMinutes(10));
+            rig.pass(Duration.ofHours(10));
+            rig.edge().activate(routes(GENERIC));
             visit(3, "X-Forwarded-For", "192.0.2.1");
         }
+        rig.pass(Duration.ofMinutes(1));
+        visit(2);
         assertThat(rig.edge().pageProblems())
                 .singleElement()
                 .isInstanceOfSatisfying(
@@ -181,9 +184,56 @@ class ProofTest {
                         page -> assertThat(page.difference().first()).isEqualTo("Shop title p"));
 
         answer = _ -> page("", "No shipping");
-        rig.pass(Duration.ofHours(1));
+        for (int visitor = 0; visitor < 8; visitor++) {
+            assertThat(status()).doesNotContain("; hit", "stored");
+            rig.pass(Duration.ofMinutes(1));
+        }
+        visit(1);
+        assertThat(status()).contains("; hit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientWithoutALanguageConfirmsNoPageForReaders(boolean isTranslated) throws Exception {
+        start(GENERIC);
+        answer =
+                request ->
+                        page(
+                                "",
+                                isTranslated && request.field("Accept-Language") == null
+                                        ? "Hallo"
+                                        : "Hello");
         visit(2);
         assertThat(status()).contains("; hit");
+        assertThat(visit(3, "Accept-Language", "en")).allMatch(body -> body.contains("Hello"));
+        assertThat(status("Accept-Language", "en").contains("; hit")).isEqualTo(!isTranslated);
+    }
+
+    @Test
+    void visitorsFromACampaignDoNotKeepOthersFromConfirmingAPage() throws Exception {
+        start(GENERIC);
+        answer = request -> page("", "<a href=" + request.target() + ">");
+        for (int click = 0; click < 9; click++) {
+            rig.get(click % 3 == 2 ? "/p" : "/p?gclid=" + click);
+        }
+        assertThat(EdgeRig.status(rig.get("/p?gclid=a"))).contains("; hit");
+    }
+
+    @Test
+    void aPageUnderARelatedDomainConfirmsAnImageOnlyForItself() throws Exception {
+        start("");
+        answer =
+                request ->
+                        response(
+                                200,
+                                IMAGE,
+                                String.valueOf(request.field("Referer")).contains("gallery")
+                                        ? "photo"
+                                        : "block");
+        String[] fromSibling = {"Sec-Fetch-Site", "same-site", "Referer", "http://forum.test/"};
+        visit(2, fromSibling);
+        assertThat(status(fromSibling)).contains("; hit");
+        assertThat(visit(3, FROM_OWN_PAGE)).containsOnly("photo");
     }
 
     @Test

@@ -129,8 +129,8 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/inspection/Proof.java",
-            "if ([!page.matches(reference)] &&",
-            "false"),
+            "if ([answer.matches(history.reference(key, Witness.READER))])",
+            "true"),
     NUMBERS_ARE_HARMLESS(
             Site.GENERIC,
             94,
@@ -153,7 +153,7 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/inspection/Proof.java",
-            "[page.sharesCookieWith(reference)]",
+            "[answer.sharesCookieWith(history.reference(key, witness))]",
             "false"),
     COPY_KEEPS_ITS_COOKIE(
             Site.GENERIC,
@@ -182,7 +182,7 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/request/CacheRequest.java",
-            "[terms.isForeign()]",
+            "[terms.isForeign()] && route",
             "false"),
     QUERY_GETS_A_LIFETIME(
             Site.GENERIC,
@@ -196,14 +196,14 @@ enum PrivacyBug implements SimulatedBug {
             Site.WARM,
             155,
             "edge/cache/inspection/Proof.java",
-            "[copy.title() == page.title()]",
+            "[stored.title() == page.title()]",
             "true"),
     WARM_PAGE_NEEDS_NO_SECOND_RENDER(
             Site.WARM,
             210,
             "edge/cache/inspection/Proof.java",
-            "&& [!page.matches(firstRender)]",
-            "firstRender == null");
+            "[answer.matches(firstRender)]",
+            "firstRender != null");
 
     /** The settings under which a bug can show. */
     private enum Site {

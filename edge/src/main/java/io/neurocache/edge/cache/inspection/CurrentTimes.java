@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -44,8 +45,12 @@ final class CurrentTimes {
     private final List<String> possibleDates;
     private final List<Place> places = new ArrayList<>();
 
-    /** Finds the places in a text that was rendered at the given time, in linear time. */
-    CurrentTimes(String text, Instant rendered) {
+    /**
+     * Finds the places in a text that was rendered at the given time, in linear time.
+     *
+     * @param isSession tells whether a time also identifies the guest, and must therefore count
+     */
+    CurrentTimes(String text, Instant rendered, Predicate<String> isSession) {
         this.text = text;
         this.nowSeconds = rendered.getEpochSecond();
         LocalDate today = LocalDate.ofInstant(rendered, ZoneOffset.UTC);
@@ -53,12 +58,23 @@ final class CurrentTimes {
                 IntStream.of(-1, 0, 1).mapToObj(days -> today.plusDays(days).toString()).toList();
         Matcher time = TIME.matcher(text);
         for (int at = nextNumber(text, 0); at >= 0; ) {
-            boolean isTime = time.region(at, text.length()).lookingAt();
-            if (isTime) {
+            boolean isTime = mayBeTime(at) && time.region(at, text.length()).lookingAt();
+            if (isTime && !isSession.test(time.group())) {
                 add(time);
             }
             at = nextNumber(text, isTime ? time.end() : at + 1);
         }
+    }
+
+    /** Rules out most numbers much faster than the pattern does. */
+    private boolean mayBeTime(int start) {
+        int end = start;
+        while (end < text.length() && Tokens.isDigit(text.charAt(end))) {
+            end++;
+        }
+        return end - start >= 10
+                || text.startsWith(":", end)
+                || (end - start == 4 && text.startsWith("-", end));
     }
 
     /** Returns the index of the next digit that does not continue a word or a number, or -1. */

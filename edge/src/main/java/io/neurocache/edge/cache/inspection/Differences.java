@@ -26,7 +26,8 @@ final class Differences {
             Pattern.compile("(?:\\p{Alpha}{0,15}+[+/_.:-]){0,16}+");
 
     /** A tag without attributes does not end a clause, because its name alone says too little. */
-    private static final Pattern CLAUSE_END = Pattern.compile("[,;{\\n]|<(?=\\w{1,20}+\\s)");
+    private static final Pattern CLAUSE_END =
+            Pattern.compile("[,;{]|\\n(?!\\s*+</?\\w{1,20}+>)|<(?=\\w{1,20}+\\s)");
 
     /** No entry can reach across a harmless difference, or begin with the unit that follows one. */
     private static final Pattern UP_TO_GAP = Pattern.compile("(?s)^.*" + PageText.GAP + "[\\w-]*");

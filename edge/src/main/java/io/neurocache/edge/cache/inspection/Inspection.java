@@ -4,7 +4,6 @@ import io.neurocache.base.Crawlers;
 import io.neurocache.edge.cache.inspection.ReadingCall.Plan;
 import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.cache.inspection.Render.Outline;
-import io.neurocache.edge.cache.inspection.RenderHistory.Note;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
 import io.neurocache.edge.cache.inspection.RenderHistory.Witness;
 import io.neurocache.edge.cache.upstream.CallWrapper;
@@ -107,7 +106,7 @@ final class Inspection {
     }
 
     private boolean isInDoubt() {
-        return !history.note(urlKey, Note.DOUBT).isEmpty();
+        return history.isInDoubt(urlKey);
     }
 
     private boolean isForGuest() {
@@ -198,10 +197,10 @@ final class Inspection {
      */
     private String variantKey(Fields stored) {
         if (!isOwn) {
-            history.setNote(urlKey, Note.VARY, String.join(",", VaryKey.nominated(stored)));
+            history.setVaried(urlKey, VaryKey.nominated(stored));
         }
         Fields sent = route.filterCookies(request.head().fields());
-        return urlKey + VaryKey.identify(Tokens.list(history.note(urlKey, Note.VARY)), sent);
+        return urlKey + VaryKey.identify(history.varied(urlKey), sent);
     }
 
     /** A part is not judged, because it is either fetched again whole or is of a large file. */
@@ -359,7 +358,9 @@ final class Inspection {
         }
         List<String> cookies = cookiesThatMatter();
         boolean hasSameCookie = history.verdict(key).defect() == Reason.SET_COOKIE;
-        notePage(hasSameCookie ? Cause.SAME_COOKIE : null, List.of());
+        notePage(
+                hasSameCookie ? Cause.SAME_COOKIE : null,
+                cookies.stream().map(Cookies::name).toList());
         return reader.exactPage(cookies, inspector.clock.wallMillis());
     }
 
@@ -390,11 +391,15 @@ final class Inspection {
 
     private void visitorGot(Sample sample) {
         Witness witness = Witness.READER;
-        if (isImage() && sample.render() instanceof Exact image) {
-            if (Browsers.haveSentFromOwnPage(request.head().fields(), request.key())) {
-                inspector.ownPageGot(request.key(), image.proof());
-            } else {
-                witness = Witness.FOREIGN;
+        if (sample.render() instanceof Exact exact) {
+            String audience =
+                    Browsers.audience(request.head().fields(), request.key(), received.fields());
+            witness = Browsers.READERS.equals(audience) ? Witness.READER : Witness.FOREIGN;
+            // A reader's request is forwarded if the copy is one that only others have confirmed.
+            if (audience != null
+                    && (witness == Witness.FOREIGN || !request.isForCache())
+                    && history.verdict(key).defect() != Reason.RANDOM_VALUE) {
+                history.setGot(audience, request.key(), exact);
             }
         }
         // In observe mode, a visitor's response stands in for the answer to the node's own request.
@@ -405,9 +410,21 @@ final class Inspection {
                 && !history.awaitsVisitor(key)
                 && history.verdict(key).equals(Label.NONE)) {
             var _ = history.reject(key, sample);
-        } else {
+        } else if (before == null || !hasIgnoredParameters() || history.awaitsVisitor(key)) {
             history.visitorGot(key, witness, sample);
         }
+    }
+
+    /**
+     * A page may repeat the campaign parameters of its URL, which the node's request lacks. Such a
+     * response must not keep displacing one that would confirm the page.
+     */
+    private boolean hasIgnoredParameters() {
+        return !queryOf(request.head().target()).equals(queryOf(url().target()));
+    }
+
+    private static String queryOf(String target) {
+        return target.substring(Tokens.indexOf(target, '?', 0, target.length()));
     }
 
     /** Judges the answer to the node's own request, or returns null to ask for a second render. */
@@ -420,8 +437,7 @@ final class Inspection {
                 switch (sample.render()) {
                     case Render _ when sample.defect().defect() != null ->
                             history.reject(key, sample);
-                    case Exact page when isPage() -> proof.ofPage(key, sample, page, ifProven);
-                    case Exact image -> proof.ofImage(key, sample, image);
+                    case Exact exact -> proof.judge(key, sample, exact, ifProven);
                     case Outline outline -> {
                         Label found =
                                 new OutlineCheck(history, request, route)
@@ -430,9 +446,8 @@ final class Inspection {
                     }
                 };
         if (result != null) {
-            boolean isAccepted = result.defect() == null;
-            history.setNote(urlKey, Note.DOUBT, isAccepted ? "" : "rejected");
-            if (isAccepted) {
+            history.answered(urlKey, result);
+            if (result.defect() == null) {
                 problems.accepted(route.site(), request.key());
             }
         }

@@ -2,31 +2,34 @@ package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.edge.http.Tokens;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Finds out whether a page ends early. PHP and other runtimes cannot take back the status 200 once
  * they have begun to send a page, so after a fatal error they simply stop.
  *
- * <p>A page is complete if it closes each {@code <html>} that it opens, and if nothing but comments
- * and the {@link #APPENDED} elements follow. Tags count only where a browser sees them, and so not
- * in attributes, comments or scripts.
+ * <p>A page is complete if it closes each {@code <html>} that it opens, and if no content follows.
+ * Plugins, themes and streaming frameworks add all kinds of other things there, so only {@link
+ * #CONTENT}, loose text and an element that is left open count. Tags count only where a browser
+ * sees them, and so not in attributes, comments or scripts.
  */
 final class PageEnd {
-    /** The elements that plugins and streaming frameworks add after the end of a page. */
-    private static final Set<String> APPENDED =
-            Set.of(
-                    "script",
-                    "style",
-                    "noscript",
-                    "template",
-                    "iframe",
-                    "div",
-                    "link",
-                    "meta",
-                    "img");
+    /** The elements that show a page to go on, unless they are inside an appended element. */
+    private static final Set<String> CONTENT =
+            Set.of("p", "h1", "h2", "h3", "ul", "ol", "li", "table", "main", "article", "section");
 
-    private static final Set<String> EMPTY = Set.of("link", "meta", "img");
+    private static final Set<String> EMPTY = Set.of("link", "meta", "img", "input", "br", "hr");
+
+    /** A byte order mark or a stray digit is not content. */
+    private static final int MAX_LOOSE_CHARS = 3;
+
+    /**
+     * PHP reports a mistake during its shutdown in this way, and has sent the whole page by then.
+     */
+    private static final Pattern PHP_NOTICE =
+            Pattern.compile(
+                    "(?:\\s|<br ?/?>|<b>){0,16}+(?:Notice|Warning|Deprecated)(?:</b>)?: [^\\n]*+");
 
     /** The elements whose content is not markup. */
     private static final Set<String> RAW = Set.of("script", "style", "textarea", "xmp");
@@ -38,8 +41,8 @@ final class PageEnd {
     private boolean hasRoot;
     private int openRoots;
 
-    /** Whether the page has gone on since its last {@code </html>}. */
-    private boolean hasContinued;
+    /** How much content has followed the last {@code </html>}, in characters. */
+    private int looseChars;
 
     /** The name of the appended element that is open, and how often it is nested in itself. */
     private String appended = "";
@@ -62,7 +65,10 @@ final class PageEnd {
             // A fragment has no end tag either, but it has content other than an error message.
             return endsInMarkup || html.isBlank() || PHP_ERROR.matcher(html).find();
         }
-        return endsInMarkup || page.openRoots > 0 || page.hasContinued || page.appendedDepth > 0;
+        return endsInMarkup
+                || page.openRoots > 0
+                || page.looseChars > MAX_LOOSE_CHARS
+                || page.appendedDepth > 0;
     }
 
     /** Reads the whole page, and returns false if it ends inside a tag, a comment or a script. */
@@ -74,7 +80,7 @@ final class PageEnd {
                     && isLetter(html.startsWith("</", at) ? at + 2 : at + 1)) {
                 readTag();
             } else {
-                hasContinued |= appendedDepth == 0 && html.charAt(at) > ' ';
+                looseChars += appendedDepth == 0 && html.charAt(at) > ' ' ? 1 : 0;
                 at++;
             }
         }
@@ -102,6 +108,11 @@ final class PageEnd {
         at = afterAttributes(end);
         if (at >= 0 && !isEnd && RAW.contains(name) && !html.startsWith("/>", at - 2)) {
             at = startOfEndTag(name);
+        } else if (at >= 0 && isEnd && name.equals("html")) {
+            Matcher notice = PHP_NOTICE.matcher(html);
+            while (notice.region(at, html.length()).lookingAt()) {
+                at = notice.end();
+            }
         }
     }
 
@@ -110,13 +121,13 @@ final class PageEnd {
         if (name.equals("html")) {
             hasRoot |= step > 0;
             openRoots = Math.max(0, openRoots + step);
-            hasContinued = false;
+            looseChars = 0;
             appendedDepth = 0;
         } else if (appendedDepth > 0) {
             appendedDepth += name.equals(appended) ? step : 0;
-        } else if (step < 0 || !APPENDED.contains(name)) {
-            hasContinued = true;
-        } else if (!EMPTY.contains(name)) {
+        } else if (step > 0 && CONTENT.contains(name)) {
+            looseChars += MAX_LOOSE_CHARS + 1;
+        } else if (step > 0 && !EMPTY.contains(name)) {
             appended = name;
             appendedDepth = 1;
         }

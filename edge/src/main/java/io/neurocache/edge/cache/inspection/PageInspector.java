@@ -1,6 +1,6 @@
 package io.neurocache.edge.cache.inspection;
 
-import io.neurocache.edge.cache.inspection.RenderHistory.Note;
+import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
@@ -8,6 +8,7 @@ import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Signatures;
+import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Slice;
@@ -96,18 +97,13 @@ public final class PageInspector implements CallWrapper {
     }
 
     /**
-     * Returns whether one of the site's own pages has got the image that a copy holds. This method
-     * takes no lock.
-     *
-     * @param proof the proof in the copy's label
+     * Returns whether a request may get a copy that none of the site's readers had confirmed when
+     * it was stored. A reader may once another has got the same bytes. This method takes no lock.
      */
-    public boolean hasOwnPageGot(String key, String proof) {
-        return !history.note(key + proof, Note.OWN_IMAGE).isEmpty();
-    }
-
-    /** Records what {@link #hasOwnPageGot} returns. */
-    void ownPageGot(String key, String proof) {
-        history.setNote(key + proof, Note.OWN_IMAGE, "confirmed");
+    public boolean isConfirmedFor(String key, Fields request, Fields copy) {
+        String audience = Browsers.audience(request, key, copy);
+        Exact stored = Exact.of(Label.in(copy));
+        return audience == null || (stored != null && history.hasGot(audience, key, stored));
     }
 
     /** Forgets why pages are not stored. Call this when the configuration changes. */

@@ -6,6 +6,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.model.config.PrecedingText;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -43,6 +44,8 @@ public final class PageText {
 
     /** The most values that are looked for throughout a page, and the most cookies. */
     private static final int MAX_VALUES = 32;
+
+    private static final int MAX_DURATION_CHARS = 24;
 
     private static final Pattern DURATION =
             Pattern.compile(
@@ -97,7 +100,9 @@ public final class PageText {
         long date = HttpDate.parse(response, "Date", nowMillis);
         times =
                 new CurrentTimes(
-                        text, Instant.ofEpochMilli(date == HttpDate.INVALID ? nowMillis : date));
+                        text,
+                        Instant.ofEpochMilli(date == HttpDate.INVALID ? nowMillis : date),
+                        this::isSession);
     }
 
     private String secrets(Fields response) {
@@ -189,11 +194,40 @@ public final class PageText {
         for (int at = CurrentTimes.nextNumber(page, 0);
                 at >= 0;
                 at = CurrentTimes.nextNumber(page, at + 1)) {
-            if (duration.region(at, page.length()).lookingAt()) {
+            if (mayBeDuration(page, at) && duration.region(at, page.length()).lookingAt()) {
                 gaps.set(at, duration.end());
             }
         }
         return withGaps(page, gaps);
+    }
+
+    /** Rules out most numbers much faster than the pattern does. */
+    private static boolean mayBeDuration(String page, int start) {
+        int end = start;
+        while (end < page.length()
+                && end - start < MAX_DURATION_CHARS
+                && "0123456789.,".indexOf(page.charAt(end)) >= 0) {
+            end++;
+        }
+        if (page.startsWith("</", end)) {
+            end =
+                    Tokens.indexOf(
+                                    page,
+                                    '>',
+                                    end,
+                                    Math.min(page.length(), end + MAX_DURATION_CHARS))
+                            + 1;
+        }
+        int unit = page.startsWith(" ", end) ? end + 1 : end;
+        int name = start;
+        while (name > 0
+                && start - name < 4
+                && !Tokens.isAlphanumericOr("_", page.charAt(name - 1))) {
+            name--;
+        }
+        return page.startsWith("m", unit)
+                || page.startsWith("s", unit)
+                || page.regionMatches(true, name - 4, "time", 0, 4);
     }
 
     private static String withGaps(String page, BitSet gaps) {

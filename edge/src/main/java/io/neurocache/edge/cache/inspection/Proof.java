@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the answer to one of the node's own requests with what visitors have got and with the
- * stored copy. Each method returns the answer's label, and records the result in the history.
+ * stored copy. It records the result in the history.
  */
 final class Proof {
     private final RenderHistory history;
@@ -31,67 +31,62 @@ final class Proof {
     }
 
     /**
-     * Judges a page that needs proof.
+     * Judges a page or an image that needs proof.
      *
-     * @param key identifies the page's variant
+     * @param key identifies the response's variant
      * @param ifProven the label to which the proof is added
      * @return the label, or null if a second render has to decide
      */
-    @Nullable Label ofPage(String key, Sample sample, Exact page, Label ifProven) {
-        Render reference = history.reference(key, Witness.READER);
-        Exact copy = Exact.of(labelOfCopy());
-        if (history.isRefuted(key, page)) {
+    @Nullable Label judge(String key, Sample sample, Exact answer, Label ifProven) {
+        if (history.isRefuted(key, answer)) {
             return history.reject(key, sample);
         }
-        if (!page.matches(reference) && !page.matches(copy) && !page.matches(firstRender)) {
-            if (firstRender == null
-                    && mayBeEdited(
-                            page,
-                            copy == null ? history.reference(key, Witness.WARM_COPY) : copy)) {
-                firstRender = page;
+        Witness witness = witnessOf(key, answer);
+        if (witness == null) {
+            if (firstRender == null && sample.text() != null && mayBeEdited(key, answer)) {
+                firstRender = answer;
                 return null;
             }
             return history.reject(key, sample);
         }
-        if (page.sharesCookieWith(reference) || page.sharesCookieWith(firstRender)) {
-            return history.reject(key, new Sample(page, null, Label.of(Reason.SET_COOKIE)));
+        if (answer.sharesCookieWith(history.reference(key, witness))
+                || answer.sharesCookieWith(firstRender)) {
+            return history.reject(key, new Sample(answer, null, Label.of(Reason.SET_COOKIE)));
         }
-        history.accept(key, Witness.READER, page);
-        if (isWarm()) {
-            history.accept(key, Witness.WARM_COPY, page);
+        history.accept(key, witness, answer);
+        if (witness == Witness.FOREIGN) {
+            return ifProven.withProof(answer.proof()).asForeign();
         }
-        return ifProven.withProof(page.proof());
+        if (sample.text() != null && isWarm()) {
+            history.accept(key, Witness.WARM_COPY, answer);
+        }
+        return ifProven.withProof(answer.proof());
+    }
+
+    /** Returns the best witness who has confirmed an answer, or null if there is none. */
+    private @Nullable Witness witnessOf(String key, Exact answer) {
+        if (answer.matches(history.reference(key, Witness.READER))) {
+            return Witness.READER;
+        }
+        Label ofCopy = labelOfCopy();
+        if (answer.matches(Exact.of(ofCopy)) || answer.matches(firstRender)) {
+            return ofCopy.isForeign() ? Witness.FOREIGN : Witness.READER;
+        }
+        return answer.matches(history.reference(key, Witness.FOREIGN)) ? Witness.FOREIGN : null;
     }
 
     /** A site that is kept warm cannot wait for a browser to open each page that has changed. */
-    private boolean mayBeEdited(Exact page, @Nullable Render stored) {
-        return stored instanceof Exact copy
-                && copy.title() == page.title()
-                && isWarm()
+    private boolean mayBeEdited(String key, Exact page) {
+        Exact copy = Exact.of(labelOfCopy());
+        return isWarm()
+                && (copy == null ? history.reference(key, Witness.WARM_COPY) : copy)
+                        instanceof Exact stored
+                && stored.title() == page.title()
                 && !request.isFromPeer().getAsBoolean();
     }
 
     private boolean isWarm() {
         return route.get(RouteKey.PREFETCH) == Prefetch.WARM;
-    }
-
-    /** Judges an image that needs proof, whose variant the key identifies. */
-    Label ofImage(String key, Sample sample, Exact image) {
-        Label ofCopy = labelOfCopy();
-        boolean isLikeCopy = image.matches(Exact.of(ofCopy));
-        if (history.isRefuted(key, image)) {
-            return history.reject(key, sample);
-        }
-        if (image.matches(history.reference(key, Witness.READER))
-                || (isLikeCopy && !ofCopy.is(Label.FOREIGN_IMAGE))) {
-            history.accept(key, Witness.READER, image);
-            return Label.READ.withProof(image.proof());
-        }
-        if (isLikeCopy || image.matches(history.reference(key, Witness.FOREIGN))) {
-            history.accept(key, Witness.FOREIGN, image);
-            return Label.FOREIGN_IMAGE.withProof(image.proof());
-        }
-        return history.reject(key, sample);
     }
 
     private Label labelOfCopy() {

@@ -3,11 +3,15 @@ package io.neurocache.edge.cache.inspection;
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.cache.fill.HintTable;
 import io.neurocache.edge.cache.inspection.Render.Exact;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Label.Difference;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.environment.SteadyClock;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +38,10 @@ final class RenderHistory {
     private static final Duration KEPT = Duration.ofDays(30);
 
     /**
-     * How long a page of the node's own stays out of the cache after a visitor last got another
-     * one. Without that, the first visitor who is treated like the node would confirm it for all.
+     * How many visitors in a row must get a page that used to be the node's own before it is
+     * stored. Otherwise, the first visitor who is treated like the node would confirm it for all.
      */
-    private static final Duration REFUTED = Duration.ofHours(1);
+    private static final int UNANIMOUS = 8;
 
     private static final int MAX_DOUBT_BYTES = 6 << 20;
     private static final int DOUBT_BYTES = 1 << 10;
@@ -51,11 +55,14 @@ final class RenderHistory {
      */
     private final HintTable references = new HintTable();
 
-    /** The facts that an inspection keeps about URLs. */
+    /** The Vary header of each URL, and the renders that each audience has got. */
     private final HintTable notes = new HintTable();
 
     /** The variants whose latest renders were defective or differed. Guarded by this. */
-    private LruTable<Doubt> doubts = new LruTable<>(MAX_DOUBT_BYTES);
+    private final LruTable<Doubt> doubts = new LruTable<>(MAX_DOUBT_BYTES);
+
+    /** Guarded by this. */
+    private final LruTable<Boolean> rejectedUrls = new LruTable<>(1 << 20);
 
     /**
      * What was found in the body of one response.
@@ -67,24 +74,12 @@ final class RenderHistory {
 
     /** Whose render a reference is. */
     enum Witness {
-        /** A browser on one of the site's own pages, or any visitor if no proof is needed. */
+        /** One of the site's {@link Browsers#READERS}, or any visitor if no proof is needed. */
         READER,
-        /** Another site's page or an app, which may get the same placeholder as the node. */
+        /** Any other visitor who can confirm a response, but who may be treated like the node. */
         FOREIGN,
         /** The node itself, when it last stored a page that is kept warm. This outlasts a purge. */
         WARM_COPY
-    }
-
-    /** The kinds of facts that are kept about a URL, whatever its variant. */
-    enum Note {
-        /** The names in the Vary header that a visitor last got, separated by commas. */
-        VARY,
-        /** Any text, if the node's latest answer was rejected. */
-        DOUBT,
-        /**
-         * Any text, if one of the site's own pages has got the image. Its URL includes the proof.
-         */
-        OWN_IMAGE
     }
 
     /** The recent history of a variant that cannot be stored at the moment. */
@@ -94,10 +89,11 @@ final class RenderHistory {
 
         Label verdict = Label.NONE;
 
-        /** An answer that only the node has got, and until when that counts. */
+        /** An answer that visitors did not get, or null. */
         @Nullable Render refuted;
 
-        long refutedUntilNanos;
+        /** How many visitors in a row have got that answer since. */
+        int agreements;
     }
 
     /**
@@ -121,21 +117,53 @@ final class RenderHistory {
         references.put(hashOf(key, witness), render, clock.nanoTime() + KEPT.toNanos());
     }
 
-    private long hashOf(String key, Enum<?> kind) {
-        return hash.applyAsLong(key) + kind.name().hashCode();
+    private long hashOf(String key, Witness witness) {
+        return hash.applyAsLong(key) + witness.name().hashCode();
     }
 
-    /** Returns a fact about a URL, or an empty string if it is not remembered. */
-    String note(String url, Note kind) {
-        return notes.get(hashOf(url, kind), clock.nanoTime()) instanceof String fact ? fact : "";
+    /** Returns the names in the Vary header that a visitor last got for a URL. */
+    List<String> varied(String url) {
+        return notes.get(hash.applyAsLong(url), clock.nanoTime()) instanceof String names
+                ? Tokens.list(names)
+                : List.of();
+    }
+
+    void setVaried(String url, Collection<String> names) {
+        if (!names.isEmpty() || !varied(url).isEmpty()) {
+            // Many URLs have the same names.
+            notes.put(
+                    hash.applyAsLong(url),
+                    String.join(",", names).intern(),
+                    clock.nanoTime() + KEPT.toNanos());
+        }
     }
 
     /**
-     * Remembers a fact about a URL, or forgets it if it is empty. Many URLs have the same facts.
+     * Returns whether one of the given {@linkplain Browsers#audience audience} has got a render.
      */
-    void setNote(String url, Note kind, String fact) {
-        if (!fact.isEmpty() || !note(url, kind).isEmpty()) {
-            notes.put(hashOf(url, kind), fact.intern(), clock.nanoTime() + KEPT.toNanos());
+    boolean hasGot(String audience, String key, Exact render) {
+        long url = hash.applyAsLong(audience + ' ' + key);
+        return render.hashes().stream()
+                .anyMatch(each -> notes.get(url + each, clock.nanoTime()) != null);
+    }
+
+    void setGot(String audience, String key, Exact render) {
+        long url = hash.applyAsLong(audience + ' ' + key);
+        render.hashes()
+                .forEach(each -> notes.put(url + each, true, clock.nanoTime() + KEPT.toNanos()));
+    }
+
+    /** Returns whether the node's latest answer for any variant of a URL was rejected. */
+    synchronized boolean isInDoubt(String url) {
+        return rejectedUrls.get(url) != null;
+    }
+
+    /** Records the label of the node's latest answer for a URL. */
+    synchronized void answered(String url, Label label) {
+        if (label.defect() == null) {
+            rejectedUrls.remove(url);
+        } else {
+            rejectedUrls.put(url, true, 0);
         }
     }
 
@@ -154,11 +182,7 @@ final class RenderHistory {
     /** Returns whether visitors have lately kept getting another page than the given one. */
     synchronized boolean isRefuted(String key, Render render) {
         Doubt doubt = doubts.get(key);
-        return doubt != null && isRefuting(doubt) && render.matches(doubt.refuted);
-    }
-
-    private boolean isRefuting(Doubt doubt) {
-        return doubt.refuted != null && doubt.refutedUntilNanos - clock.nanoTime() > 0;
+        return doubt != null && render.matches(doubt.refuted);
     }
 
     /** Records the response to a visitor's request. */
@@ -192,8 +216,9 @@ final class RenderHistory {
             } else if (!stillHolds(doubt.verdict, sample.render, before)) {
                 doubt.verdict = Label.NONE;
             }
-            if (doubt.refuted != null && !doubt.refuted.matches(sample.render)) {
-                doubt.refutedUntilNanos = clock.nanoTime() + REFUTED.toNanos();
+            doubt.agreements = sample.render.matches(doubt.refuted) ? doubt.agreements + 1 : 0;
+            if (doubt.agreements == UNANIMOUS) {
+                doubt.refuted = null;
             }
         } else {
             doubt.verdict = sample.defect;
@@ -207,7 +232,7 @@ final class RenderHistory {
         if (answer.matches(sample.render) || before == null) {
             return Label.NONE;
         }
-        if (sample.render.matches(before)) {
+        if (sample.render.matches(before) || answer.matches(before)) {
             doubt.refuted = answer instanceof Exact ? answer : null;
             return Label.of(Reason.UNLIKE_VISITORS);
         }
@@ -241,7 +266,7 @@ final class RenderHistory {
             save(key, doubt);
             return sample.defect;
         }
-        if (isRefuting(doubt) && sample.render.matches(doubt.refuted)) {
+        if (sample.render.matches(doubt.refuted)) {
             doubt.verdict = Label.of(Reason.UNLIKE_VISITORS).with(doubt.verdict.difference());
         }
         doubt.answer = sample;
@@ -258,7 +283,7 @@ final class RenderHistory {
     }
 
     private void save(String key, Doubt doubt) {
-        if (doubt.answer == null && doubt.verdict.equals(Label.NONE) && !isRefuting(doubt)) {
+        if (doubt.answer == null && doubt.verdict.equals(Label.NONE) && doubt.refuted == null) {
             doubts.remove(key);
         } else {
             PageText text = doubt.answer == null ? null : doubt.answer.text;
@@ -268,6 +293,6 @@ final class RenderHistory {
 
     /** Drops all verdicts, because a change of the configuration may have removed their cause. */
     synchronized void dropVerdicts() {
-        doubts = new LruTable<>(MAX_DOUBT_BYTES);
+        doubts.values().forEach(doubt -> doubt.verdict = Label.NONE);
     }
 }

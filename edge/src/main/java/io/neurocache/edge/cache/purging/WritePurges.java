@@ -13,6 +13,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Invalidation;
+import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.model.coherence.LongUrls;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.EditPattern;
@@ -141,7 +142,25 @@ public final class WritePurges implements ChangeDetector {
         if (effect == Effect.EXPIRE_SPARINGLY) {
             tickets.addAll(expireSparingly(exchange, request));
         }
+        if (hasDeleted(head, response) && isSignedIn(exchange, request)) {
+            for (String name : routes.get().keysOf("//" + head.authority() + head.target())) {
+                var change =
+                        new Change(
+                                Purge.Target.KEYS,
+                                name,
+                                Purge.Mode.WITHDRAW,
+                                Invalidator.Cause.ANONYMOUS);
+                tickets.add(purge(exchange, change, null, clock.nanoTime()));
+            }
+        }
         return tickets.isEmpty() ? null : done -> await(exchange, tickets, maxMillis, done);
+    }
+
+    /** Many applications answer any method with the page itself, so that shows no deletion. */
+    private static boolean hasDeleted(RequestHead write, ResponseHead response) {
+        return write.method().equals("DELETE")
+                && !Invalidation.targets(write, response).isEmpty()
+                && (response.status() != 200 || MediaTypes.isJson(response.fields()));
     }
 
     /** Starts the purges that a write calls for, and returns those that its response waits for. */

@@ -17,10 +17,8 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
@@ -360,8 +358,7 @@ public record CacheRequest(
         Fields fields = head.fields();
         if (terms.isForeign()
                 && route != null
-                && Browsers.haveSentFromOwnPage(fields, key)
-                && !route.hasOwnPageGot(key, Label.in(stored.fields()).proof())) {
+                && !route.isConfirmedFor(key, fields, stored.fields())) {
             return false;
         }
         return (terms.includesSignedIn() || !isSignedIn())

@@ -4,6 +4,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.Storability;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -82,12 +83,12 @@ public enum ResponseFraming {
 
     /**
      * Returns whether a response carries messages for as long as its client likes. This is true of
-     * WebSockets and other tunnels, of event streams, and of gRPC calls.
+     * WebSockets and other tunnels, of event streams, of camera feeds, and of gRPC calls.
      */
     public static boolean isEndless(ResponseHead head) {
         String type = head.fields().first("Content-Type");
         return head.status() == 101
-                || isEventStream(head)
+                || Storability.isStream(head.fields())
                 || (type != null && type.regionMatches(true, 0, GRPC, 0, GRPC.length()));
     }
 

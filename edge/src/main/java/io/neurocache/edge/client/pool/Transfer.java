@@ -351,7 +351,9 @@ final class Transfer implements Slots.Holder {
      * while the server could take more of the request body.
      */
     Pace.Side awaitedSide() {
-        boolean awaitsClient = (paused && hasResponse()) || (!isBodyComplete() && isWritable());
+        // An origin answers a GET without waiting for its body.
+        boolean awaitsBody = !isBodyComplete() && isWritable() && !head.isRead();
+        boolean awaitsClient = (paused && hasResponse()) || awaitsBody;
         return awaitsClient ? Pace.Side.CLIENT : Pace.Side.ORIGIN;
     }
 

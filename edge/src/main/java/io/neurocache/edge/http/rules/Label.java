@@ -27,13 +27,10 @@ public record Label(String value) {
     public static final Label NONE = new Label("");
 
     /** Means the same as {@link #NONE}, but can have parameters. */
-    public static final Label READ = new Label("read");
+    private static final Label READ = new Label("read");
 
     /** The label of one of the {@link GuestPages}. */
     public static final Label GUEST_PAGE = new Label("guest");
-
-    /** The label of an image that only other sites' pages or apps have confirmed. */
-    public static final Label FOREIGN_IMAGE = new Label("foreign");
 
     private static final Set<Reason> DEFECTS =
             EnumSet.of(
@@ -90,6 +87,9 @@ public record Label(String value) {
 
     /** Returns why the response must not be stored, or null if this label allows storing it. */
     public @Nullable Reason defect() {
+        if (value.isEmpty()) {
+            return null;
+        }
         String word = word();
         for (Reason defect : DEFECTS) {
             if (word.equals(defect.detail())) {
@@ -107,6 +107,19 @@ public record Label(String value) {
     /** Returns the fingerprint of a confirmed response, or an empty string. */
     public String proof() {
         return parameter("proof");
+    }
+
+    /**
+     * Adds that none of the site's {@linkplain Browsers#READERS readers} has confirmed the
+     * response.
+     */
+    public Label asForeign() {
+        return with("by", "others");
+    }
+
+    /** Returns whether the label is {@link #asForeign}. */
+    public boolean isForeign() {
+        return !value.isEmpty() && !parameter("by").isEmpty();
     }
 
     /** Adds where the page's renders differ. */

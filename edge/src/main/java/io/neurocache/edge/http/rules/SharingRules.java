@@ -107,8 +107,13 @@ public final class SharingRules {
     private static SharingTerms termsOf(
             String target, Storability.Store storable, ResponseTimes times, StorePolicy policy) {
         ResponseHead head = storable.head();
+        var strictest =
+                new SharingTerms(
+                        Sender.NODE,
+                        /* includesSignedIn= */ false,
+                        Label.in(head.fields()).isForeign());
         if (GuestPages.isGuestPage(head.fields(), policy)) {
-            return SharingTerms.STRICTEST;
+            return strictest;
         }
         Freshness freshness = storable.freshness();
         CacheControl.Response directives = CacheControl.ofResponse(head.fields());
@@ -116,7 +121,7 @@ public final class SharingRules {
         // The language that the origin has chosen for one visitor must not become everyone's.
         if (policy.setCookie() == StorePolicy.SetCookie.STORE_LANGUAGE
                 && head.fields().contains("Set-Cookie")) {
-            return SharingTerms.STRICTEST;
+            return strictest;
         }
         boolean isStated =
                 ofOrigin.source().isExplicit()
@@ -136,9 +141,9 @@ public final class SharingRules {
                 isForeign(head.fields(), hasLifetime));
     }
 
-    /** A revalidation can give an image a lifetime, after which it needs no proof. */
+    /** A revalidation can give a response a lifetime, after which it needs no proof. */
     private static boolean isForeign(Fields response, boolean hasLifetime) {
-        return !hasLifetime && Label.in(response).is(Label.FOREIGN_IMAGE);
+        return !hasLifetime && Label.in(response).isForeign();
     }
 
     /**

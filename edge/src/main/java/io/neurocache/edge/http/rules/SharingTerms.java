@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param storedFrom the least trusted sender whose response may be stored
  * @param includesSignedIn whether signed-in visitors may get the stored response
- * @param isForeign whether the response is an image that the site's own pages have not confirmed
+ * @param isForeign whether the response needs proof, and only others than the site's {@linkplain
+ *     Browsers#READERS readers} have confirmed it
  */
 public record SharingTerms(Sender storedFrom, boolean includesSignedIn, boolean isForeign) {
     /** The terms of an upload, or of a stated lifetime under {@code sharing: as-stated}. */
@@ -28,7 +29,7 @@ public record SharingTerms(Sender storedFrom, boolean includesSignedIn, boolean 
                     new SharingTerms(Sender.NODE, false, true),
                     new SharingTerms(Sender.NODE, true, true));
 
-    /** Creates terms that do not depend on the page from which a request comes. */
+    /** Creates terms that do not depend on who has confirmed the response. */
     public SharingTerms(Sender storedFrom, boolean includesSignedIn) {
         this(storedFrom, includesSignedIn, /* isForeign= */ false);
     }

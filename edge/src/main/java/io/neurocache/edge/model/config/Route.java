@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +84,7 @@ public final class Route {
     private final FieldChanges requestFields;
     private final CookieFilter cookieFilter;
     private final Predicate<String> isSetByOrigin;
-    private final BiPredicate<String, String> hasOwnPageGot;
+    private final LocalState.Confirmations confirmations;
     private final Combination rules;
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
@@ -182,7 +181,7 @@ public final class Route {
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();
         isSetByOrigin = cookie -> local.cookies().mayHaveSet(site, cookie);
-        hasOwnPageGot = local.hasOwnPageGot();
+        confirmations = local.confirmations();
         personalVariables =
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
@@ -793,13 +792,9 @@ public final class Route {
         return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
     }
 
-    /**
-     * Returns whether one of the site's own pages has confirmed a stored image.
-     *
-     * @param proof the proof in the copy's label
-     */
-    public boolean hasOwnPageGot(String key, String proof) {
-        return hasOwnPageGot.test(key, proof);
+    /** Returns whether a request may get a copy that none of the site's readers has confirmed. */
+    public boolean isConfirmedFor(String key, Fields request, Fields copy) {
+        return confirmations.isConfirmedFor(key, request, copy);
     }
 
     public CookieFilter cookieFilter() {

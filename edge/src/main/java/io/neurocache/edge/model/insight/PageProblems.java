@@ -17,7 +17,6 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +36,6 @@ public final class PageProblems {
     private static final int MAX_PAGES = 256;
     private static final int MAX_NAMES = 4;
 
-    /** The most texts in one command, which leaves room for others in {@code ignore-random}. */
-    private static final int MAX_TEXTS = 12;
-
     /** A site with fewer known pages may have shown nothing but its login and contact forms. */
     private static final int MIN_PAGES = 5;
 
@@ -56,8 +52,9 @@ public final class PageProblems {
      * A response looks cacheable, but its body or its target keeps it out of the cache.
      *
      * @param url the most recently affected URL, without any secrets
-     * @param difference where that page's renders differ, followed by the places in other pages
-     * @param hasForms whether many of the site's pages also have forms that a setting can exempt
+     * @param difference where that page's renders differ
+     * @param hasForms whether at least half of the site's pages have forms that a setting can
+     *     exempt
      */
     public record Unfit(
             String site, String url, Reason reason, Difference difference, boolean hasForms)
@@ -74,8 +71,8 @@ public final class PageProblems {
     /**
      * At least four of five pages are not cached for the same cause.
      *
-     * @param names the actions or the parameters that most of those pages share. They may include
-     *     {@link #ESSENTIAL}, and an empty string for one that cannot be named.
+     * @param names the actions, parameters or cookies that most of those pages share. They may
+     *     include {@link #ESSENTIAL}, and an empty string for one that cannot be named.
      */
     public record Everywhere(String site, Cause cause, List<String> names) implements Problem {}
 
@@ -105,7 +102,8 @@ public final class PageProblems {
      *
      * @param target the page's path and query
      * @param obstacle what keeps the page out of the cache, or null
-     * @param names the paths to which the page's forms are sent, or the names in its query
+     * @param names the paths to which the page's forms are sent, or the names of its parameters or
+     *     cookies
      */
     public synchronized void pageRead(
             String site, String target, @Nullable Cause obstacle, List<String> names) {
@@ -133,25 +131,19 @@ public final class PageProblems {
         var rejection = new Rejection(key, defect.difference(), nanoTime.getAsLong());
         sites.computeIfAbsent(site, _ -> new Site())
                 .unfit
-                .merge(Objects.requireNonNull(defect.defect()), rejection, this::combined);
+                .merge(Objects.requireNonNull(defect.defect()), rejection, this::preferred);
     }
 
-    /** One command should accept the values of all pages, and no page should hide that command. */
-    private Rejection combined(Rejection earlier, Rejection later) {
-        if (!earlier.difference.canBeIgnored() || !isRecent(earlier)) {
-            return later;
-        }
-        if (!later.difference.canBeIgnored()) {
-            return earlier.key.equals(later.key) ? later : earlier;
-        }
-        List<String> texts =
-                Stream.of(later, earlier)
-                        .flatMap(each -> each.difference.textsBefore().stream())
-                        .distinct()
-                        .limit(MAX_TEXTS)
-                        .toList();
-        return new Rejection(
-                later.key, new Difference(texts, /* canBeIgnored= */ true), later.nanos);
+    /**
+     * A page that no setting can cache must not hide the command for another. The texts of several
+     * pages are never combined, because the operator examines only the page that is named.
+     */
+    private Rejection preferred(Rejection earlier, Rejection later) {
+        boolean hidesCommand =
+                earlier.difference.canBeIgnored() && !later.difference.canBeIgnored();
+        return hidesCommand && isRecent(earlier) && !earlier.key.equals(later.key)
+                ? earlier
+                : later;
     }
 
     /** Withdraws the problems that were last seen for a cache key, because it is stored again. */
@@ -171,7 +163,7 @@ public final class PageProblems {
         List<Problem> problems = new ArrayList<>();
         sites.forEach((name, site) -> {
             long withForms = site.pages.values().stream().filter(Page::hasExemptibleForm).count();
-            boolean hasForms = withForms > 0 && 4 * withForms >= site.pages.size();
+            boolean hasForms = withForms > 0 && 2 * withForms >= site.pages.size();
             site.unfit.forEach((reason, rejection) -> {
                 if (isRecent(rejection)) {
                     problems.add(

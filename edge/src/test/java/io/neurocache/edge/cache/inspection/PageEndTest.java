@@ -22,7 +22,7 @@ class PageEndTest {
                 "<html><!-- </html> -->",
                 "<html><p>A pasted page: <html><body>Map</body></html>",
                 "<html><p>A stray tag</html><p>More text</p>",
-                "<html><div>A stray tag</html></div>",
+                "<html><p>A stray tag</html>More text",
                 "<html>Text</html><b>Fatal error</b>: out of memory",
                 "<html>Text</html><script>start(",
                 "<html>Text</html><div hidden><div>Part</div>",
@@ -49,6 +49,12 @@ class PageEndTest {
                 "<!--[if IE]><html class=ie><![endif]--><!--[if"
                         + " !IE]><!--><html><!--<![endif]--></html>",
                 "<html><svg><style/><title/></svg></html>",
+                "<html></html>\u00ef\u00bb\u00bf",
+                "<html></html></div><script></script></body>",
+                "<html></html><a href=#top>Back to the top</a><svg><path/></svg><input"
+                        + " type=hidden>",
+                "<html></html><br />\n"
+                        + "<b>Notice</b>:  ob_end_flush(): Failed in <b>a.php</b><br />\n",
                 "<li>A fragment</li>",
                 "<iframe srcdoc='<html>'></iframe>",
                 "<html-editor>Text"

@@ -66,6 +66,13 @@ class PageTextTest {
     }
 
     @Test
+    void aTimeThatIsAlsoTheGuestsCookieCounts() {
+        PageText one = text("guest=1799490600123", FIRST, "Set-Cookie: id=1799490600123");
+        PageText other = text("guest=1799492840456", SECOND, "Set-Cookie: id=1799492840456");
+        assertThat(match(one, other)).isFalse();
+    }
+
+    @Test
     void theOriginsClockDecidesWhichTimeIsCurrent() {
         PageText late = text("at 1799490600", SECOND, "Date: Sat, 09 Jan 2027 10:30:00 GMT");
         assertThat(match(late, text("at 1799492840", SECOND, ""))).isTrue();
@@ -143,6 +150,7 @@ class PageTextTest {
                     true  | name csrf-token content,name form | <meta name="csrf-token" content="@"><form charset="UTF-8" name="form-#">
                     true  | a href baskets                   | <a href="/baskets/#">
                     true  | Request ID b                     | Request ID: <b>@</b>
+                    true  | Request code                     | `Request\n<code>@</code>`
                     true  | h1                               | <h1>#</h1>
                     false | p class tip                      | <p class="tip">@ #</p>
                     false |                                  | @

@@ -82,6 +82,7 @@ final class LimitedOrigin implements AutoCloseable {
             }
             with.readBody(head);
             switch (words[1]) {
+                case "camera" -> with.send(OK + "Content-Type: multipart/x-mixed-replace\r\n\r\n");
                 case "events" -> with.send(OK + "Content-Type: text/event-stream\r\n\r\n");
                 case "grpc" -> with.send(OK + "Content-Type: application/grpc+proto\r\n\r\n");
                 case "socket" ->
@@ -160,8 +161,11 @@ final class LimitedOrigin implements AutoCloseable {
      * @param length the length of the body, or -1 to send it in chunks
      */
     RecordedCall upload(Object client, String target, long length) {
-        return send(call(client), OriginRig.request("POST", target), length)
-                .with(to -> to.sendBody(RecordedCall.buffer("x")));
+        return upload(client, OriginRig.request("POST", target), length);
+    }
+
+    RecordedCall upload(Object client, RequestHead head, long length) {
+        return send(call(client), head, length).with(to -> to.sendBody(RecordedCall.buffer("x")));
     }
 
     private RecordedCall call(Object client) {

@@ -39,7 +39,7 @@ class LimitedSlotTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/events", "/socket", "/grpc"})
+    @ValueSource(strings = {"/events", "/camera", "/socket", "/grpc"})
     void anEndlessStreamHoldsNoSlot(String target) {
         List<RecordedCall> streams = start(3 * MAX, _ -> origin.get("tabs", target));
 
@@ -61,6 +61,14 @@ class LimitedSlotTest {
 
         uploads.forEach(upload -> upload.sendAll("x"));
         assertSucceed(uploads);
+    }
+
+    @Test
+    void aGetKeepsItsSlotWhileItsBodyIsMissing() {
+        origin.upload("scraper", OriginRig.request("GET", "/deaf/3000"), 10);
+
+        passMillis(2000);
+        assertThat(origin.freeSlots()).isEqualTo(MAX - 1);
     }
 
     @Test

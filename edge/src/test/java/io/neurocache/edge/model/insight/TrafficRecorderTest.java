@@ -125,6 +125,6 @@ class TrafficRecorderTest {
 
     private Routes register(Routes routes) {
         return routes.withLocalState(
-                new LocalState(recorder::series, new LearnedCookies(), (_, _) -> false));
+                new LocalState(recorder::series, new LearnedCookies(), (_, _, _) -> false));
     }
 }

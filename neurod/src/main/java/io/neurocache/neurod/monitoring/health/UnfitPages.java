@@ -1,11 +1,13 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.Label.Difference;
 import io.neurocache.edge.model.config.PrecedingText;
 import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PageProblems.Everywhere;
 import io.neurocache.edge.model.insight.PageProblems.Unfit;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -40,13 +42,14 @@ public final class UnfitPages {
 
     /** What to do about a page that no browser has opened. */
     public static final String FOR_UNCONFIRMED =
-            "Open the page, or a page that uses this file, in a browser, and then again in a new"
-                    + " private window. Requests from curl and from crawlers do not count.";
+            "Open the page, or a page that uses this file, in a browser's private window. Close all"
+                + " private windows, and repeat that. Requests from curl and from crawlers do not"
+                + " confirm a page.";
 
     private static final String RISK_OF_VALUES =
-            "All guests would get the same value if the page were cached. If it may be a session or"
-                + " a basket's number, guests would share that, and if it is a CSRF token, every"
-                + " form and button that needs it would fail for them.";
+            "All guests would get the same value after these words, on every page of the site. If"
+                + " it may be a session or a basket's number, guests would share that, and if it is"
+                + " a CSRF token, every form and button that needs it would fail for them.";
 
     /** What to do about a redirect to its own cache key. */
     public static final String FOR_REDIRECT_LOOP =
@@ -61,6 +64,10 @@ public final class UnfitPages {
                 + " hotlink protection, but do not give them access to restricted pages. If the"
                 + " origin chooses a format or a language by a request header, have it list that"
                 + " header in Vary.";
+
+    /** The usual names of a parameter that says what to do, for which no command is offered. */
+    private static final Set<String> ACTIONS =
+            Set.of("action", "act", "cmd", "do", "mode", "op", "task");
 
     private UnfitPages() {}
 
@@ -81,16 +88,29 @@ public final class UnfitPages {
     public static Remedy forAll(Everywhere pages) {
         return switch (pages.cause()) {
             case FORM -> forForms(pages);
-            case QUERY ->
-                    remedy(
-                            FOR_QUERY,
-                            "A link with a query may count a vote or apply a coupon, which it would"
-                                + " stop doing if its page were cached. If these parameters only"
-                                + " name a page, run:",
-                            pages,
-                            "prefetch-query");
-            case SAME_COOKIE -> new Remedy(FOR_SAME_COOKIE, "");
+            case QUERY -> forQueries(pages);
+            case SAME_COOKIE ->
+                    new Remedy(
+                            FOR_SAME_COOKIE
+                                    + (pages.names().isEmpty() || pages.names().contains("")
+                                            ? ""
+                                            : " The pages set: "
+                                                    + String.join(", ", pages.names())
+                                                    + "."),
+                            "");
         };
+    }
+
+    private static Remedy forQueries(Everywhere pages) {
+        return pages.names().stream().map(Tokens::lower).anyMatch(ACTIONS::contains)
+                ? new Remedy(FOR_QUERY, "")
+                : remedy(
+                        FOR_QUERY,
+                        "This setting caches every page whose URL has only these parameters,"
+                                + " whatever their values. If no such link counts a vote, applies a"
+                                + " coupon or does anything else, run:",
+                        pages,
+                        "prefetch-query");
     }
 
     private static Remedy forForms(Everywhere forms) {
@@ -128,24 +148,25 @@ public final class UnfitPages {
         return difference.canBeIgnored()
                 ? new Remedy(
                         RISK_OF_VALUES
-                                + " Compare the page's source in two private windows. If you accept"
-                                + " that risk for each value that differs, run:",
+                                + " Compare the page's source in two different browsers. If you"
+                                + " accept that risk for each value that differs, run:",
                         toAccept(site, difference))
                 : new Remedy(
-                        "No setting can cache the page, because it contains the guest's session, or"
-                                + " more than single values differ. Have the application send all"
-                                + " guests the same page, and let a script load the rest.",
+                        "No setting can cache the page, because it contains the guest's session,"
+                            + " more than single values differ, or no ASCII word comes just before"
+                            + " a value. Have the application send all guests the same page, and"
+                            + " let a script load the rest.",
                         "");
     }
 
-    /** Works like {@link #forRandomValues}, and also covers the forms that many pages have. */
+    /** Works like {@link #forRandomValues}, and also covers the forms that most pages have. */
     static String forRandomValuesOfSite(Unfit page) {
         Remedy remedy = forRandomValues(page.site(), page.difference());
         if (!page.hasForms() || remedy.command().isEmpty()) {
             return remedy.inOneLine();
         }
         return RISK_OF_VALUES
-                + " Many pages also have a form that may need a session. If guests do nothing but"
+                + " Most pages also have a form that may need a session. If guests do nothing but"
                 + " read and sign in, run this command, and otherwise leave out its last setting: "
                 + remedy.command()
                 + " 'ignore-forms+=/**'";

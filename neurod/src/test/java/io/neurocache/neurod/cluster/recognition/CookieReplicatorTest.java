@@ -88,7 +88,7 @@ class CookieReplicatorTest {
                             .with(RouteKey.KEY_COOKIES, List.of(Glob.ofText("lang")));
             routes =
                     new Routes(List.of(rule))
-                            .withLocalState(new LocalState(_ -> 0, cookies, (_, _) -> false));
+                            .withLocalState(new LocalState(_ -> 0, cookies, (_, _, _) -> false));
             cookies.configure(Routes.PENDING);
             cookies.configure(routes);
         }

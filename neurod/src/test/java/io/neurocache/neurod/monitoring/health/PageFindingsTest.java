@@ -52,7 +52,9 @@ class PageFindingsTest {
                 .endsWith("'example.com' prefetch-query+=id");
         assertThat(hintIfEveryPageHas(Cause.QUERY, "a;reboot"))
                 .doesNotContain("neuroctl", "reboot");
-        assertThat(hintIfEveryPageHas(Cause.SAME_COOKIE, "")).contains("referral", "pass-cookies");
+        assertThat(hintIfEveryPageHas(Cause.SAME_COOKIE, "SERVERID"))
+                .contains("referral", "pass-cookies", "SERVERID");
+        assertThat(hintIfEveryPageHas(Cause.QUERY, "Action")).doesNotContain("neuroctl");
     }
 
     @Test
@@ -64,18 +66,21 @@ class PageFindingsTest {
     }
 
     @Test
-    void oneCommandAcceptsTheValuesAndTheFormsOfAllPages() {
-        differs("/a", true, "csrf content", "name form");
+    void theCommandAcceptsOnlyTheNamedPagesValuesAndTheFormsOfMostPages() {
+        differs("/a", true, "basket");
         differs("/b", true, "csrf content", "token");
         differs("/c", false, "tip");
         String command =
-                "neuroctl site set 'example.com' 'ignore-random+=csrf content' ignore-random+=token"
-                        + " 'ignore-random+=name form'";
+                "neuroctl site set 'example.com' 'ignore-random+=csrf content'"
+                        + " ignore-random+=token";
         assertThat(hint()).endsWith(command);
 
         problems.pageRead("example.com", "/login", Cause.FORM, List.of(PageProblems.ESSENTIAL));
         assertThat(hint()).endsWith(command);
         problems.pageRead("example.com", "/issue", Cause.FORM, List.of("/watch"));
+        problems.pageRead("example.com", "/", null, List.of());
+        assertThat(hint()).endsWith(command);
+        problems.pageRead("example.com", "/code", Cause.FORM, List.of("/star"));
         assertThat(hint()).contains("nothing but read").endsWith(command + " 'ignore-forms+=/**'");
     }
 
