@@ -62,14 +62,14 @@ final class DataDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"neurocache-data 2\n", "neurocache-data ", "", "nonsense\u0007"})
+    @ValueSource(strings = {"neurocache-data 3\n", "neurocache-data ", "", "nonsense\u0007"})
     void rejectsAnotherVersionAndReleasesTheLock(String version) throws Exception {
         Path path = parent.resolve("data");
         DataDirectory.open(path).close();
         Files.writeString(path.resolve("VERSION"), version);
         String message = String.valueOf(openFailure(path).getMessage());
 
-        assertThat(message).contains("this neurod supports version 1");
+        assertThat(message).contains("this neurod supports versions 1 to 2");
         Files.writeString(path.resolve("VERSION"), "neurocache-data 1\n");
         DataDirectory.open(path).close();
     }
@@ -85,12 +85,12 @@ final class DataDirectoryTest {
 
     @Test
     void namesBothVersions() throws Exception {
-        Files.writeString(parent.resolve("VERSION"), "neurocache-data 2\n");
+        Files.writeString(parent.resolve("VERSION"), "neurocache-data 3\n");
 
         assertEquals(
                 "the data directory "
                         + parent
-                        + " has cluster version 2, but this neurod supports version 1 ("
+                        + " has cluster version 3, but this neurod supports versions 1 to 2 ("
                         + parent.resolve("VERSION")
                         + ")",
                 openFailure(parent).getMessage());

@@ -55,7 +55,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Starts nodes on recorded data directories, one for each cluster version. The directory for a
  * released version never changes. Each has a key in its snapshot, one in its log, a configuration
- * and an upload, and lacks secrets and {@code raft/state/}.
+ * and an upload, and lacks secrets and {@code raft/state/}. From version 2 on, the snapshot and the
+ * log also contain a withdrawal.
  */
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)

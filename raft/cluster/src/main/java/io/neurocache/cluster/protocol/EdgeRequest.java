@@ -31,6 +31,9 @@ public sealed interface EdgeRequest extends Request, Request.Write {
     @JsonTypeName("purge")
     record Purge(long id, Target target, List<ByteString> names, Mode mode, long nonce)
             implements EdgeRequest {
+        /** The first cluster version that has {@link Mode#WITHDRAW}. */
+        private static final int WITHDRAW_SINCE = 2;
+
         public Purge {
             Limits.checkNotNegative("nonce", nonce);
             int min = target == Target.ALL ? 0 : 1;
@@ -43,6 +46,17 @@ public sealed interface EdgeRequest extends Request, Request.Write {
         /** Creates a purge that is applied each time it is sent. */
         public Purge(long id, Target target, List<ByteString> names, boolean isSoft) {
             this(id, target, names, isSoft ? Mode.SOFT : Mode.HARD, 0);
+        }
+
+        /**
+         * Returns the form that this purge takes at a cluster version. A withdrawal is an
+         * invalidation before version 2, because a build that supports only version 1 cannot read a
+         * withdrawal from a snapshot or from the cache.
+         */
+        public Purge atVersion(int clusterVersion) {
+            return mode == Mode.WITHDRAW && clusterVersion < WITHDRAW_SINCE
+                    ? new Purge(id, target, names, Mode.INVALIDATE, nonce)
+                    : this;
         }
 
         /** Specifies what a purge does to the objects that it selects. */
@@ -60,7 +74,9 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             OUTDATE,
             /**
              * Works like {@link #INVALIDATE}, but keeps the objects for an outage only if {@code
-             * stale-if-error} has been stated.
+             * stale-if-error} has been stated. Its JSON form also has the flag of an invalidation,
+             * so that a server that does not know this mode invalidates the objects instead of
+             * removing them.
              */
             WITHDRAW
         }
@@ -135,7 +151,7 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                     target == Target.TAGS ? names : null,
                     target == Target.ALL ? Boolean.TRUE : null,
                     mode == Mode.SOFT,
-                    mode == Mode.INVALIDATE,
+                    mode == Mode.INVALIDATE || mode == Mode.WITHDRAW,
                     mode == Mode.OUTDATE,
                     mode == Mode.WITHDRAW,
                     nonce);

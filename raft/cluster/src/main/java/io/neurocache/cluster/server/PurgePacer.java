@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A purge that does not fit waits until earlier purges have been applied. Small and large purges
  * use separate lanes, so that neither kind can starve the other.
+ *
+ * <p>Every purge request passes through here on its way into the log, so this is also where the
+ * leader {@linkplain EdgeRequest.Purge#atVersion adapts it to the cluster version}.
  */
 final class PurgePacer {
     /** The extra bytes charged for each name, because even a short name requires cache lookups. */
@@ -34,6 +37,7 @@ final class PurgePacer {
             "purges are arriving faster than the cluster can apply them";
 
     private final Driver driver;
+    private final ClusterVersion version;
     private final @Nullable CacheListener cache;
     private final Lane small = new Lane();
     private final Lane large = new Lane();
@@ -47,8 +51,9 @@ final class PurgePacer {
     private record Proposal(
             PendingRequest request, ByteString command, long bytes, BooleanSupplier isAdmitted) {}
 
-    PurgePacer(Driver driver, @Nullable CacheListener cache) {
+    PurgePacer(Driver driver, ClusterVersion version, @Nullable CacheListener cache) {
         this.driver = driver;
+        this.version = version;
         this.cache = cache;
     }
 
@@ -92,7 +97,9 @@ final class PurgePacer {
         }
         long bytes = nameBytes + (long) NAME_OVERHEAD_BYTES * purge.names().size();
         Lane lane = bytes <= MAX_SMALL_PURGE_BYTES ? small : large;
-        lane.add(new Proposal(request, command, bytes, isAdmitted));
+        EdgeRequest.Purge supported = purge.atVersion(version.current());
+        ByteString entry = supported.mode() == purge.mode() ? command : supported.encoded();
+        lane.add(new Proposal(request, entry, bytes, isAdmitted));
     }
 
     /** Makes room after a purge has been applied or has failed. Other requests are ignored. */

@@ -86,7 +86,8 @@ final class RequestHandler implements RaftListener {
             Vitals vitals) {
         this.vitals = vitals;
         this.fences = new Fences(driver);
-        this.purges = new PurgePacer(driver, cache);
+        this.version = new ClusterVersion(config.server().versions(), driver, state);
+        this.purges = new PurgePacer(driver, version, cache);
         this.driver = driver;
         this.state = state;
         this.listener = listener;
@@ -96,7 +97,6 @@ final class RequestHandler implements RaftListener {
                         MAX_TICK_NANOS,
                         config.lease().toNanos() / LeaseRenewer.MIN_RENEWALS_PER_LEASE);
         this.maxRequests = config.maxRequests();
-        this.version = new ClusterVersion(config.server().versions(), driver, state);
         this.leaderRequests = new LeaderRequests(new LeaderTransport(), driver.nanoTime());
         this.membership = new Membership(driver, state, listener, config.maxAbsence());
         this.caches =

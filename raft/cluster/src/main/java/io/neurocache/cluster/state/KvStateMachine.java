@@ -206,6 +206,11 @@ public final class KvStateMachine {
         KvResult result;
         try {
             Request request = reader.read(command.backing(), command.offset(), command.length());
+            // A leader with an older build appends a purge as it was sent, even if it does not know
+            // the mode. All servers must apply such an entry in the way that this leader does.
+            if (request instanceof EdgeRequest.Purge purge) {
+                request = purge.atVersion(clusterVersion);
+            }
             result = new KvResult(request, apply(index, request));
         } catch (WireException e) {
             result = new KvResult(null, new Reply.Failed(e.code(), e.getMessage()));

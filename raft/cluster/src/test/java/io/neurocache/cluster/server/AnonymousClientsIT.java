@@ -153,7 +153,7 @@ class AnonymousClientsIT {
     void aClientCannotPoseAsAServer() throws IOException {
         try (Client anonymous = new Client(leader().port())) {
             anonymous.sendFrame(
-                    "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":3,\"to\":%d,\"directory\":3}"
+                    "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"test\",\"from\":3,\"to\":%d,\"directory\":3}"
                             .formatted(servers.leader()));
             assertThat(anonymous.receiveText()).contains("a node must use TLS");
             assertTrue(anonymous.isAtEnd());

@@ -47,7 +47,7 @@ class ContradictingPeersIT {
 
     private static void hello(Client client, int id) throws IOException {
         client.sendFrame(
-                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":"
+                "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"test\",\"from\":"
                         + id
                         + ",\"to\":1,\"directory\":7}");
         client.receiveText();

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PortSecretIT {
     private static final String HELLO =
-            "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";
+            "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";
     private static final String VOTE =
             "{\"rpc\":\"RequestVote\",\"term\":99,\"candidateId\":2,\"to\":1,\"lastLogIndex\":99,"
                     + "\"lastLogTerm\":99,\"transfer\":false}";

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PortTlsIT {
     private static final String HELLO =
-            "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";
+            "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";
     private static final SharedSecret WORD =
             SharedSecret.of(List.of("the-secret-of-this-cluster-in-a-test"));
 

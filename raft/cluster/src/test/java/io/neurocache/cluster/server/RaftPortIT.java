@@ -165,7 +165,7 @@ class RaftPortIT {
     @Test
     void unknownServerIsRejected() throws IOException {
         String hello =
-                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":%d,\"to\":%d,\"directory\":3}";
+                "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"%s\",\"from\":%d,\"to\":%d,\"directory\":3}";
         String vote =
                 "{\"rpc\":\"RequestVote\",\"term\":99,\"candidateId\":%d,\"to\":1,\"lastLogIndex\":9,"
                     + "\"lastLogTerm\":9,\"transfer\":true}";
@@ -174,7 +174,7 @@ class RaftPortIT {
                         List.of(vote.formatted(2)),
                         List.of(hello.formatted("other", 2, 1)),
                         List.of(
-                                hello.replace(":1,", ":2,\"minProtocol\":2,\"clusterVersion\":2,")
+                                hello.replace(":2,", ":3,\"minProtocol\":3,\"clusterVersion\":3,")
                                         .formatted(Servers.CLUSTER, 2, 1)),
                         List.of(hello.formatted(Servers.CLUSTER, 2, 3)),
                         List.of(hello.formatted(Servers.CLUSTER, 1, 1)),
@@ -201,7 +201,7 @@ class RaftPortIT {
     @Test
     void aServerIsConnectedFromOneDirectoryOnly() throws IOException {
         String hello =
-                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":2,\"to\":1,\"directory\":%d}";
+                "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"%s\",\"from\":2,\"to\":1,\"directory\":%d}";
         try (Client old = servers.client(1);
                 Client replacement = servers.client(1)) {
             old.sendRaw(frame(hello.formatted(Servers.CLUSTER, 3)));

@@ -172,7 +172,7 @@ class RaftPortMemoryIT {
      */
     private static boolean greets(Client from, int id, int padding) throws IOException {
         String hello =
-                "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":%d,\"to\":1,%s\"directory\":3}"
+                "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"%s\",\"from\":%d,\"to\":1,%s\"directory\":3}"
                         .formatted(Servers.CLUSTER, id, " ".repeat(padding));
         try {
             from.sendRaw(Client.frame(hello));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SilentPeerIT {
     private static final String HELLO =
-            "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";
+            "{\"rpc\":\"Hello\",\"protocol\":2,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";
 
     @TempDir Path directory;
 

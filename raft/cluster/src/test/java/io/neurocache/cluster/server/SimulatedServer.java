@@ -6,6 +6,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.Future;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
@@ -28,6 +29,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -245,6 +247,13 @@ public final class SimulatedServer {
     public boolean hasObjectOf(int member) {
         return server.handler().kv().cacheEntries(ByteString.EMPTY, Integer.MAX_VALUE).stream()
                 .anyMatch(entry -> entry.isHeldBy(member));
+    }
+
+    /** Returns the modes of the purges that the state machine has applied, oldest first. */
+    public List<EdgeRequest.Purge.Mode> purgeModes() {
+        List<EdgeRequest.Purge.Mode> modes = new ArrayList<>();
+        server.handler().kv().purges().forEachAfter(0, each -> modes.add(each.purge().mode()));
+        return modes;
     }
 
     /** Returns a checksum of the whole state machine, which is equal on servers that agree. */

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.cluster.protocol.EdgeRequest.Purge;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Entry;
+import io.neurocache.raft.Message;
+import io.neurocache.raft.Payload;
 import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.Violation;
@@ -22,8 +27,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -182,6 +189,82 @@ class UpgradeTest {
         send(new ServerRequest.Snapshot(3));
         roll(NEWEST, VOTERS);
         assertEquals(List.of(2, 2, 2), versions());
+    }
+
+    @Test
+    void aWithdrawalEntersTheLogAsAnInvalidationUntilFinalization() {
+        Map<Long, String> log = watchPurgesInTheLog();
+        found(OLD);
+        roll(VersionRange.OF_BUILD, VOTERS);
+
+        withdrawAsClientAndAsFollower();
+        assertThat(log.values())
+                .hasSize(2)
+                .allSatisfy(json ->
+                        assertThat(json)
+                                .contains("\"invalidate\":true")
+                                .doesNotContain("withdraw"));
+
+        send(new ServerRequest.Finalize(2, 2));
+        awaitVersion(2);
+        log.clear();
+        withdrawAsClientAndAsFollower();
+        assertThat(log.values())
+                .hasSize(2)
+                .allSatisfy(json ->
+                        assertThat(json).contains("\"invalidate\":true", "\"withdraw\":true"));
+        for (int id : VOTERS) {
+            assertThat(server(id).purgeModes())
+                    .containsExactly(
+                            Purge.Mode.INVALIDATE,
+                            Purge.Mode.INVALIDATE,
+                            Purge.Mode.WITHDRAW,
+                            Purge.Mode.WITHDRAW);
+        }
+    }
+
+    @Test
+    void aNewClusterWithdrawsFromTheStart() {
+        found(VersionRange.OF_BUILD);
+        send(withdrawal(1));
+        assertThat(server(simulation.leader()).purgeModes()).containsExactly(Purge.Mode.WITHDRAW);
+    }
+
+    private static Purge withdrawal(long id) {
+        return new Purge(
+                id, Purge.Target.TAGS, List.of(ByteString.utf8("pages")), Purge.Mode.WITHDRAW, 0);
+    }
+
+    private void withdrawAsClientAndAsFollower() {
+        send(withdrawal(1));
+        int follower = simulation.leader() % VOTERS.size() + 1;
+        simulation
+                .host(follower)
+                .run(() -> server(follower).sendToLeader(UpgradeTest::withdrawal, _ -> {}));
+        simulation.runFor(2);
+    }
+
+    /**
+     * Returns a map that collects the JSON of the replicated purges by log index. It sees only the
+     * connections that are opened after this call.
+     */
+    private Map<Long, String> watchPurgesInTheLog() {
+        Map<Long, String> purges = new TreeMap<>();
+        simulation.network().filter(simulation.messageFaults());
+        simulation
+                .messageFaults()
+                .allowOnly(message -> {
+                    if (message instanceof Message.AppendEntries append) {
+                        for (Entry entry : append.entries()) {
+                            if (entry.payload() instanceof Payload.Command(ByteString command)
+                                    && command.text().contains("\"op\":\"purge\"")) {
+                                purges.put(entry.index(), command.text());
+                            }
+                        }
+                    }
+                    return true;
+                });
+        return purges;
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,11 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.EdgeRequest.Purge;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +53,22 @@ class KvStateMachineTest {
                 "{\"id\":4,\"op\":\"del\",\"key\":\"alpha\"}",
                 "{\"id\":4,\"ok\":false,\"error\":{\"code\":\"NotFound\","
                         + "\"message\":\"there is no such key\"}}");
+    }
+
+    /** A leader that supports only version 1 appends such an entry without adapting it. */
+    @Test
+    void aWithdrawalInTheLogIsAnInvalidationBeforeVersionTwo() throws IOException {
+        Purge withdrawal = new Purge(1, Purge.Target.ALL, List.of(), Purge.Mode.WITHDRAW, 0);
+
+        assertThat(rig.machine.apply(1, withdrawal.encoded()).request())
+                .isEqualTo(new Purge(1, Purge.Target.ALL, List.of(), Purge.Mode.INVALIDATE, 0));
+        assertThat(new String(rig.snapshot(), UTF_8))
+                .contains("{\"index\":1,\"all\":true,\"invalidate\":true}");
+
+        rig.apply(new ServerRequest.Finalize(2, 2));
+        assertThat(rig.machine.apply(3, withdrawal.encoded()).request()).isEqualTo(withdrawal);
+        assertThat(new String(Rig.restored(rig.snapshot()).snapshot(), UTF_8))
+                .contains("{\"index\":3,\"all\":true,\"invalidate\":true,\"withdraw\":true}");
     }
 
     @Test

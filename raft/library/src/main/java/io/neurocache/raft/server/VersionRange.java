@@ -12,7 +12,7 @@ public record VersionRange(int min, int max) {
      * The range that this build supports. See docs/reference/formats.md for the rules on changing
      * it.
      */
-    public static final VersionRange OF_BUILD = new VersionRange(1, 1);
+    public static final VersionRange OF_BUILD = new VersionRange(1, 2);
 
     public VersionRange {
         Check.argument(min >= 1 && min <= max, "min must be between 1 and max", min);
