@@ -68,7 +68,6 @@ final class Inspection {
     private final CallWrapper.Request request;
     private final Route route;
     private final boolean isOwn;
-    private final Proof proof;
 
     /** The cache key together with the route, whose settings may change the response. */
     private final String urlKey;
@@ -83,6 +82,9 @@ final class Inspection {
 
     private boolean mayBeGuestPage;
 
+    /** Compares the node's renders. Most responses need no proof, so it is created on demand. */
+    private @Nullable Proof proof;
+
     /** The terms on which the response would be shared, or null if it is not cacheable. */
     private @Nullable SharingTerms terms;
 
@@ -96,7 +98,6 @@ final class Inspection {
         this.request = request;
         this.route = route;
         this.isOwn = request.caller().purpose() != Purpose.VISITOR;
-        this.proof = new Proof(history, request, route);
         this.urlKey = route.identity() + request.key();
     }
 
@@ -437,7 +438,10 @@ final class Inspection {
                 switch (sample.render()) {
                     case Render _ when sample.defect().defect() != null ->
                             history.reject(key, sample);
-                    case Exact exact -> proof.judge(key, sample, exact, ifProven);
+                    case Exact exact -> {
+                        proof = proof == null ? new Proof(history, request, route) : proof;
+                        yield proof.judge(key, sample, exact, ifProven);
+                    }
                     case Outline outline -> {
                         Label found =
                                 new OutlineCheck(history, request, route)

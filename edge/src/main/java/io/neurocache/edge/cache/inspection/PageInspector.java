@@ -85,13 +85,7 @@ public final class PageInspector implements CallWrapper {
         boolean isForVisitor = request.caller().purpose() == Purpose.VISITOR;
         Semaphore memory = isForVisitor ? memoryForVisitors : memoryForNode;
         RequestHead sent = inspection.mustRead() ? readable(head) : head;
-        var call =
-                new ReadingCall(
-                        request.loop(),
-                        inspection,
-                        memory,
-                        listener,
-                        next -> send.apply(sent, next));
+        var call = new ReadingCall(request.loop(), inspection, memory, listener, sent, send);
         call.start();
         return call;
     }

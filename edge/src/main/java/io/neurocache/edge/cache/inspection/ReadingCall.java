@@ -9,13 +9,14 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,8 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
     private final Inspection inspection;
     private final Semaphore memory;
     private final OriginListener next;
-    private final Function<OriginListener, OriginCall> send;
+    private final RequestHead request;
+    private final BiFunction<RequestHead, OriginListener, OriginCall> send;
 
     private @Nullable Reading reading;
     private boolean isCanceled;
@@ -73,7 +75,9 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
             Inspection inspection,
             Semaphore memory,
             OriginListener next,
-            Function<OriginListener, OriginCall> send) {
+            RequestHead request,
+            BiFunction<RequestHead, OriginListener, OriginCall> send) {
+        this.request = request;
         this.send = send;
         this.loop = loop;
         this.inspection = inspection;
@@ -82,7 +86,7 @@ final class ReadingCall extends ForwardingCall implements ForwardingListener {
     }
 
     void start() {
-        forwardTo(send.apply(this));
+        forwardTo(send.apply(request, this));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.MediaTypes;
@@ -24,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * Expires a site's pages when a style sheet or script that this node has seen gets status 404 or
@@ -64,7 +64,7 @@ public final class VanishedFiles implements CallWrapper, AutoCloseable {
     private static final Set<String> VAGUE_TYPES =
             Set.of("", "text/plain", "application/octet-stream", "binary/octet-stream");
 
-    private static final Pattern EXTENSION = Pattern.compile("(?i)\\.(css|[cm]?js)$");
+    private static final String[] EXTENSIONS = {".css", ".js", ".mjs", ".cjs"};
 
     private final EdgeContext context;
     private final Supplier<Routes> routes;
@@ -133,9 +133,19 @@ public final class VanishedFiles implements CallWrapper, AutoCloseable {
             return false;
         }
         String type = MediaTypes.of(response.fields());
-        return TYPES.contains(type)
-                || (VAGUE_TYPES.contains(type)
-                        && EXTENSION.matcher(CacheKey.target(url).split("\\?", 2)[0]).find());
+        return TYPES.contains(type) || (VAGUE_TYPES.contains(type) && hasExtension(url));
+    }
+
+    /** This runs for most misses, so it allocates nothing. */
+    private static boolean hasExtension(String url) {
+        int end = Tokens.indexOf(url, '?', 0, url.length());
+        for (String extension : EXTENSIONS) {
+            if (url.regionMatches(
+                    true, end - extension.length(), extension, 0, extension.length())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isKnown(String url, Request request) {

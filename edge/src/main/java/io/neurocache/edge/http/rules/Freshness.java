@@ -273,7 +273,9 @@ public record Freshness(
                         && (policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES
                                 || isEstimatedFile(response, source, policy));
         // The route may have overridden the other directives, but this one is about outages only.
-        long ifError = CacheControl.ofResponse(fields).staleIfError();
+        long ifError =
+                (policy.sharesGuestPages() ? CacheControl.ofResponse(fields) : directives)
+                        .staleIfError();
         return new Freshness(
                 responseTimes.responseTimeMillis(),
                 correctedInitialAge(fields, responseTimes),

@@ -70,7 +70,7 @@ public final class SimHost implements ClusterListener {
     private boolean interruptsNextSnapshot;
     private boolean isDamagedInUse;
     private int cutsLeft;
-    private VersionRange build = new VersionRange(1, 1);
+    private VersionRange build = VersionRange.OF_BUILD;
     private long healedNanos;
     private long lastRound;
     private @Nullable SimProcess process;
