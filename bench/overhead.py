@@ -67,11 +67,13 @@ class Origin:
             while True:
                 path = (await reader.readuntil(b"\r\n\r\n")).decode().split()[1]
                 self.requests += 1
-                script = f'<script nonce="{secrets.token_hex(8)}"></script>' if self.has_nonce else ""
+                nonce = secrets.token_hex(8)
+                script = f'<script nonce="{nonce}"></script>' if self.has_nonce else ""
+                policy = f"Content-Security-Policy: script-src 'nonce-{nonce}'\r\n" if self.has_nonce else ""
                 body = f"<html><title>{path}</title>{script}{self.text}{script}</html>"
                 writer.write(
                     f"HTTP/1.1 200 OK\r\nCache-Control: max-age={LIFETIME_SECONDS}\r\nContent-Type: text/html\r\n"
-                    f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+                    f"{policy}Content-Length: {len(body)}\r\n\r\n{body}".encode())
 
 
 async def visit(host, number, rate, seconds):
