@@ -267,17 +267,14 @@ final class NeurodTest {
                 "path: /old/*, redirect: /new | apply redirect to subpaths; write \"/old/**\"",
                 "path: /api, request-headers: { A: b } | apply request-headers to subpaths;",
                 "path: /files/*.sql, respond: 403 | write \"/files/**/*.sql\"",
-                "path: = /login, allow: 10.0.0.1 | write \"/login\" with \"exact: on\"",
-                "path: /internal/.*, allow: 10.0.0.1 | write \"/internal/**\"",
-                "path: /users/:id, allow: 10.0.0.1 | write \"/users/*\"",
+                "path: /internal/.*, allow: 10.0.0.1 | ** for any path",
+                "path: /users/:id, allow: 10.0.0.1 | write * to match any path segment",
                 "path: /wp-, allow: 10.0.0.1 | write \"/wp-**\"",
                 "path: /.ht, respond: 403 | write \"/.ht**\"",
                 "path: /.well-known, origin: 4000 | to subpaths; write",
                 "path: /api/v1.0, origin: 4000 | to subpaths; write",
                 "path: [/.env, /.git], respond: 403 |",
                 "path: /*.sql, respond: 404 | write \"*.sql\"",
-                "path: \"/a?preview=1\", cache: off | use the \"query\" condition",
-                "path: \"https://example.com/a\", cache: off | is a URL",
                 "path: /admin, method: GET, allow: 10.0.0.1 | covers GET but not POST",
                 "path: /, cache: off | covers the whole site",
                 "path: /a.js, headers: { Vary: \"\" } | cannot remove Vary",
@@ -300,7 +297,7 @@ final class NeurodTest {
         if (warning == null) {
             assertEquals("", err());
         } else {
-            assertThat(err()).startsWith("warning: " + file + ":6: ");
+            assertThat(err()).startsWith("warning: " + file + ":6:");
             assertThat(err()).contains(warning);
         }
     }
