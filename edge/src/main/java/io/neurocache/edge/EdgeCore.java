@@ -423,8 +423,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
         learnedCookies().configure(next);
-        var local =
-                new LocalState(traffic::series, learnedCookies(), pageInspector::isConfirmedFor);
+        var local = new LocalState(traffic::series, learnedCookies());
         Routes previous =
                 routes.getAndSet(
                         next.equals(Routes.PENDING)

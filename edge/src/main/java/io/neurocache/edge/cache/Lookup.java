@@ -139,8 +139,9 @@ final class Lookup {
                 }
             }
             case ObjectRef forOthers -> {
+                boolean mayReplace = request.needsBetterProof(forOthers.head());
                 forOthers.close();
-                absent(exchange, request, attempt, Miss::passBy);
+                absent(exchange, request, attempt, mayReplace ? Miss::start : Miss::passBy);
             }
             case Acquired.Nothing.ON_DISK -> startWhenLoaded(exchange, request, attempt);
             default -> absent(exchange, request, attempt, Miss::start);

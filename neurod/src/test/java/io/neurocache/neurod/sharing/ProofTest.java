@@ -38,6 +38,8 @@ class ProofTest {
     private static final String[] FROM_OWN_PAGE = {"Referer", "http://127.0.0.1/gallery"};
     private static final String[] FROM_FORUM = {"Referer", "https://forum.example/"};
 
+    private static final String[] ENGLISH = {"Accept-Language", "en"};
+
     @TempDir Path folder;
 
     /** The origin's response. Each @ in it is replaced by a digit that counts the responses. */
@@ -86,6 +88,11 @@ class ProofTest {
     private static String page(String header, String content) {
         String headers = header.isEmpty() ? HTML : FakeOrigin.lines(HTML, header);
         return response(200, headers, "<html><title>Shop</title><p>" + content + "</html>");
+    }
+
+    private static String byCountry(Request request) {
+        boolean isAbroad = String.valueOf(request.field("X-Forwarded-For")).startsWith("192.");
+        return page("", isAbroad ? "No shipping" : "49 euros");
     }
 
     private List<HttpResponse<String>> get(int times, String path, String... headers)
@@ -162,21 +169,15 @@ class ProofTest {
     @Test
     void aVisitorWhoIsTreatedLikeTheNodeDoesNotOverruleTheOthers() throws Exception {
         start(GENERIC);
-        answer =
-                request ->
-                        page(
-                                "",
-                                String.valueOf(request.field("X-Forwarded-For")).startsWith("192.")
-                                        ? "No shipping"
-                                        : "49 euros");
+        answer = ProofTest::byCountry;
         for (int round = 0; round < 3; round++) {
-            assertThat(visit(3)).allMatch(body -> body.contains("49 euros"));
+            assertThat(visit(3, ENGLISH)).allMatch(body -> body.contains("49 euros"));
             rig.pass(Duration.ofHours(10));
             rig.edge().activate(routes(GENERIC));
-            visit(3, "X-Forwarded-For", "192.0.2.1");
+            visit(3, "Accept-Language", "en", "X-Forwarded-For", "192.0.2.1");
         }
         rig.pass(Duration.ofMinutes(1));
-        visit(2);
+        visit(2, ENGLISH);
         assertThat(rig.edge().pageProblems())
                 .singleElement()
                 .isInstanceOfSatisfying(
@@ -185,11 +186,11 @@ class ProofTest {
 
         answer = _ -> page("", "No shipping");
         for (int visitor = 0; visitor < 8; visitor++) {
-            assertThat(status()).doesNotContain("; hit", "stored");
+            assertThat(status(ENGLISH)).doesNotContain("; hit", "stored");
             rig.pass(Duration.ofMinutes(1));
         }
-        visit(1);
-        assertThat(status()).contains("; hit");
+        visit(1, ENGLISH);
+        assertThat(status(ENGLISH)).contains("; hit");
     }
 
     @ParameterizedTest
@@ -210,30 +211,28 @@ class ProofTest {
     }
 
     @Test
-    void visitorsFromACampaignDoNotKeepOthersFromConfirmingAPage() throws Exception {
+    void aMonitorThatIsTreatedLikeTheNodeDoesNotHelpAStrangerToOverruleTheOthers()
+            throws Exception {
         start(GENERIC);
-        answer = request -> page("", "<a href=" + request.target() + ">");
-        for (int click = 0; click < 9; click++) {
-            rig.get(click % 3 == 2 ? "/p" : "/p?gclid=" + click);
+        answer = ProofTest::byCountry;
+        visit(3, "X-Forwarded-For", "192.0.2.1");
+        assertThat(visit(4, ENGLISH)).allMatch(body -> body.contains("49 euros"));
+        for (int check = 0; check < 12; check++) {
+            rig.pass(Duration.ofHours(2));
+            visit(1, "X-Forwarded-For", "192.0.2.1");
         }
-        assertThat(EdgeRig.status(rig.get("/p?gclid=a"))).contains("; hit");
+        visit(2, "Accept-Language", "en", "X-Forwarded-For", "192.0.2.2");
+        rig.pass(Duration.ofMinutes(1));
+        assertThat(visit(4, ENGLISH)).allMatch(body -> body.contains("49 euros"));
     }
 
     @Test
-    void aPageUnderARelatedDomainConfirmsAnImageOnlyForItself() throws Exception {
-        start("");
-        answer =
-                request ->
-                        response(
-                                200,
-                                IMAGE,
-                                String.valueOf(request.field("Referer")).contains("gallery")
-                                        ? "photo"
-                                        : "block");
-        String[] fromSibling = {"Sec-Fetch-Site", "same-site", "Referer", "http://forum.test/"};
-        visit(2, fromSibling);
-        assertThat(status(fromSibling)).contains("; hit");
-        assertThat(visit(3, FROM_OWN_PAGE)).containsOnly("photo");
+    void readersGetHitsAfterAnEditOfAPageThatOnlyOthersHadConfirmed() throws Exception {
+        start(GENERIC);
+        visit(3);
+        answer = _ -> page("", "Edited");
+        assertThat(visit(3, ENGLISH)).allMatch(body -> body.contains("Edited"));
+        assertThat(status(ENGLISH)).contains("; hit");
     }
 
     @Test
@@ -438,6 +437,7 @@ class ProofTest {
         assertThat(status(header, value)).contains("; hit");
 
         assertThat(status(FROM_OWN_PAGE)).doesNotContain("; hit");
+        visit(1, FROM_OWN_PAGE);
         assertThat(status(FROM_OWN_PAGE)).contains("; hit");
     }
 

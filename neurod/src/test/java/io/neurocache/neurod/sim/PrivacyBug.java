@@ -129,7 +129,7 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/inspection/Proof.java",
-            "if ([answer.matches(history.reference(key, Witness.READER))])",
+            "if ([isLast && last.isReaders()])",
             "true"),
     NUMBERS_ARE_HARMLESS(
             Site.GENERIC,
@@ -153,7 +153,7 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/inspection/Proof.java",
-            "[answer.sharesCookieWith(history.reference(key, witness))]",
+            "[answer.sharesCookieWith(history.lastRender(key))]",
             "false"),
     COPY_KEEPS_ITS_COOKIE(
             Site.GENERIC,
@@ -182,7 +182,7 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/request/CacheRequest.java",
-            "[terms.isForeign()] && route",
+            "[stored.terms().isForeign()] && Browsers",
             "false"),
     QUERY_GETS_A_LIFETIME(
             Site.GENERIC,

@@ -5,14 +5,12 @@ import io.neurocache.edge.cache.inspection.ReadingCall.Plan;
 import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.cache.inspection.Render.Outline;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
-import io.neurocache.edge.cache.inspection.RenderHistory.Witness;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.ServedRange;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.GuestPages;
@@ -119,11 +117,8 @@ final class Inspection {
     @Nullable Plan begin(ResponseHead head, long bodyLength) {
         received = head;
         label = Label.NONE;
-        Label ofPeer = Label.in(head.fields());
-        if (request.isFromPeer().getAsBoolean() && !(isOwn && ofPeer.lacksConfirmation())) {
-            // A signed-in visitor's request goes straight to the origin, as do some others. This
-            // node may therefore be able to confirm what the peer could not, but nothing else.
-            label = ofPeer;
+        if (request.isFromPeer().getAsBoolean() && !mayImproveOnPeer()) {
+            label = labelOfPeer();
             return null;
         }
         if (AbsoluteUrl.isRedirect(head)) {
@@ -147,6 +142,20 @@ final class Inspection {
         boolean isWhole =
                 request.head().method().equals("GET") && range.from() == 0 && range.end() == length;
         return isOwn ? planForNode(isWhole) : planForVisitor(isWhole);
+    }
+
+    /**
+     * Some visitors' requests go straight to the origin, such as those of signed-in visitors. This
+     * node may therefore have a confirmation that the peer lacks, but it overrules nothing else.
+     */
+    private boolean mayImproveOnPeer() {
+        Label ofPeer = labelOfPeer();
+        return isOwn
+                && (ofPeer.lacksConfirmation() || (ofPeer.isForeign() && received.status() == 200));
+    }
+
+    private Label labelOfPeer() {
+        return request.isFromPeer().getAsBoolean() ? Label.in(received.fields()) : Label.NONE;
     }
 
     /**
@@ -249,7 +258,7 @@ final class Inspection {
             return null;
         }
         if (!isWhole || !needsBody()) {
-            history.visitorGot(key, Witness.READER, unread());
+            history.visitorGot(key, /* isReader= */ true, unread());
             return null;
         }
         label = null;
@@ -391,41 +400,21 @@ final class Inspection {
     }
 
     private void visitorGot(Sample sample) {
-        Witness witness = Witness.READER;
-        if (sample.render() instanceof Exact exact) {
-            String audience =
-                    Browsers.audience(request.head().fields(), request.key(), received.fields());
-            witness = Browsers.READERS.equals(audience) ? Witness.READER : Witness.FOREIGN;
-            // A reader's request is forwarded if the copy is one that only others have confirmed.
-            if (audience != null
-                    && (witness == Witness.FOREIGN || !request.isForCache())
-                    && history.verdict(key).defect() != Reason.RANDOM_VALUE) {
-                history.setGot(audience, request.key(), exact);
-            }
-        }
+        boolean isReader =
+                !(sample.render() instanceof Exact)
+                        || Browsers.isReader(
+                                request.head().fields(), request.key(), received.fields());
         // In observe mode, a visitor's response stands in for the answer to the node's own request.
-        Render before = history.reference(key, witness);
+        Render before = history.lastRender(key);
         if (route.isObserved()
                 && before != null
                 && !sample.render().matches(before)
                 && !history.awaitsVisitor(key)
                 && history.verdict(key).equals(Label.NONE)) {
             var _ = history.reject(key, sample);
-        } else if (before == null || !hasIgnoredParameters() || history.awaitsVisitor(key)) {
-            history.visitorGot(key, witness, sample);
+        } else {
+            history.visitorGot(key, isReader, sample);
         }
-    }
-
-    /**
-     * A page may repeat the campaign parameters of its URL, which the node's request lacks. Such a
-     * response must not keep displacing one that would confirm the page.
-     */
-    private boolean hasIgnoredParameters() {
-        return !queryOf(request.head().target()).equals(queryOf(url().target()));
-    }
-
-    private static String queryOf(String target) {
-        return target.substring(Tokens.indexOf(target, '?', 0, target.length()));
     }
 
     /** Judges the answer to the node's own request, or returns null to ask for a second render. */
@@ -439,7 +428,10 @@ final class Inspection {
                     case Render _ when sample.defect().defect() != null ->
                             history.reject(key, sample);
                     case Exact exact -> {
-                        proof = proof == null ? new Proof(history, request, route) : proof;
+                        proof =
+                                proof == null
+                                        ? new Proof(history, request, route, labelOfPeer())
+                                        : proof;
                         yield proof.judge(key, sample, exact, ifProven);
                     }
                     case Outline outline -> {

@@ -2,7 +2,6 @@ package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.edge.cache.inspection.Render.Outline;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
-import io.neurocache.edge.cache.inspection.RenderHistory.Witness;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.StaleCopy;
 import io.neurocache.edge.http.Fields;
@@ -23,10 +22,9 @@ record OutlineCheck(RenderHistory history, CallWrapper.Request request, Route ro
      * @param key identifies the response's variant
      */
     Label judge(String key, Sample sample, Outline outline) {
-        Render own = history.reference(key, Witness.READER);
-        Render reference = own == null ? history.reference(key, Witness.FOREIGN) : own;
+        Render reference = history.lastRender(key);
         if (outline.matches(reference) || resemblesCopy(outline, reference)) {
-            history.accept(key, Witness.READER, outline);
+            history.accept(key, /* isReaders= */ true, outline);
             return Label.NONE;
         }
         return history.reject(key, sample);

@@ -49,6 +49,9 @@ final class PageEnd {
 
     private int appendedDepth;
 
+    /** Whether the page has closed an element that it opened before the last {@code </html>}. */
+    private boolean hasResumed;
+
     private PageEnd(String html) {
         this.html = html;
     }
@@ -123,11 +126,14 @@ final class PageEnd {
             openRoots = Math.max(0, openRoots + step);
             looseChars = 0;
             appendedDepth = 0;
+            hasResumed = false;
         } else if (appendedDepth > 0) {
             appendedDepth += name.equals(appended) ? step : 0;
-        } else if (step > 0 && CONTENT.contains(name)) {
+        } else if (step < 0) {
+            hasResumed |= !name.equals("body");
+        } else if (CONTENT.contains(name) || (hasResumed && !name.equals("script"))) {
             looseChars += MAX_LOOSE_CHARS + 1;
-        } else if (step > 0 && !EMPTY.contains(name)) {
+        } else if (!EMPTY.contains(name)) {
             appended = name;
             appendedDepth = 1;
         }

@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.inspection;
 
-import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
@@ -8,7 +7,6 @@ import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Signatures;
-import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Slice;
@@ -88,16 +86,6 @@ public final class PageInspector implements CallWrapper {
         var call = new ReadingCall(request.loop(), inspection, memory, listener, sent, send);
         call.start();
         return call;
-    }
-
-    /**
-     * Returns whether a request may get a copy that none of the site's readers had confirmed when
-     * it was stored. A reader may once another has got the same bytes. This method takes no lock.
-     */
-    public boolean isConfirmedFor(String key, Fields request, Fields copy) {
-        String audience = Browsers.audience(request, key, copy);
-        Exact stored = Exact.of(Label.in(copy));
-        return audience == null || (stored != null && history.hasGot(audience, key, stored));
     }
 
     /** Forgets why pages are not stored. Call this when the configuration changes. */

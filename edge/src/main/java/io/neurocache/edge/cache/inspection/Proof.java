@@ -1,8 +1,8 @@
 package io.neurocache.edge.cache.inspection;
 
 import io.neurocache.edge.cache.inspection.Render.Exact;
+import io.neurocache.edge.cache.inspection.RenderHistory.Reference;
 import io.neurocache.edge.cache.inspection.RenderHistory.Sample;
-import io.neurocache.edge.cache.inspection.RenderHistory.Witness;
 import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.StaleCopy;
 import io.neurocache.edge.http.rules.Label;
@@ -17,14 +17,28 @@ import org.jspecify.annotations.Nullable;
  * stored copy. It records the result in the history.
  */
 final class Proof {
+    /** Who has got the same bytes as the node. */
+    private enum Witness {
+        READER,
+        OTHER,
+        NOBODY
+    }
+
     private final RenderHistory history;
+    private final Label ofPeer;
     private final CallWrapper.Request request;
     private final Route route;
 
     /** The first of two renders of a page that has changed, or null. */
     private @Nullable Exact firstRender;
 
-    Proof(RenderHistory history, CallWrapper.Request request, Route route) {
+    /**
+     * Creates the proof for one request.
+     *
+     * @param ofPeer the label that a peer has given the answer, or {@link Label#NONE}
+     */
+    Proof(RenderHistory history, CallWrapper.Request request, Route route, Label ofPeer) {
+        this.ofPeer = ofPeer;
         this.history = history;
         this.request = request;
         this.route = route;
@@ -42,45 +56,45 @@ final class Proof {
             return history.reject(key, sample);
         }
         Witness witness = witnessOf(key, answer);
-        if (witness == null) {
+        if (witness == Witness.NOBODY) {
             if (firstRender == null && sample.text() != null && mayBeEdited(key, answer)) {
                 firstRender = answer;
                 return null;
             }
             return history.reject(key, sample);
         }
-        if (answer.sharesCookieWith(history.reference(key, witness))
+        if (answer.sharesCookieWith(history.lastRender(key))
                 || answer.sharesCookieWith(firstRender)) {
             return history.reject(key, new Sample(answer, null, Label.of(Reason.SET_COOKIE)));
         }
-        history.accept(key, witness, answer);
-        if (witness == Witness.FOREIGN) {
+        history.accept(key, witness == Witness.READER, answer);
+        if (witness == Witness.OTHER) {
             return ifProven.withProof(answer.proof()).asForeign();
         }
         if (sample.text() != null && isWarm()) {
-            history.accept(key, Witness.WARM_COPY, answer);
+            history.setWarmCopy(key, answer);
         }
         return ifProven.withProof(answer.proof());
     }
 
-    /** Returns the best witness who has confirmed an answer, or null if there is none. */
-    private @Nullable Witness witnessOf(String key, Exact answer) {
-        if (answer.matches(history.reference(key, Witness.READER))) {
+    private Witness witnessOf(String key, Exact answer) {
+        Reference last = history.reference(key);
+        boolean isLast = last != null && answer.matches(last.render());
+        if (isLast && last.isReaders()) {
             return Witness.READER;
         }
         Label ofCopy = labelOfCopy();
         if (answer.matches(Exact.of(ofCopy)) || answer.matches(firstRender)) {
-            return ofCopy.isForeign() ? Witness.FOREIGN : Witness.READER;
+            return ofCopy.isForeign() ? Witness.OTHER : Witness.READER;
         }
-        return answer.matches(history.reference(key, Witness.FOREIGN)) ? Witness.FOREIGN : null;
+        return isLast || ofPeer.isForeign() ? Witness.OTHER : Witness.NOBODY;
     }
 
     /** A site that is kept warm cannot wait for a browser to open each page that has changed. */
     private boolean mayBeEdited(String key, Exact page) {
         Exact copy = Exact.of(labelOfCopy());
         return isWarm()
-                && (copy == null ? history.reference(key, Witness.WARM_COPY) : copy)
-                        instanceof Exact stored
+                && (copy == null ? history.warmCopy(key) : copy) instanceof Exact stored
                 && stored.title() == page.title()
                 && !request.isFromPeer().getAsBoolean();
     }

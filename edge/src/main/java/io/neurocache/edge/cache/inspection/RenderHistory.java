@@ -38,8 +38,8 @@ final class RenderHistory {
     private static final Duration KEPT = Duration.ofDays(30);
 
     /**
-     * How many visitors in a row must get a page that used to be the node's own before it is
-     * stored. Otherwise, the first visitor who is treated like the node would confirm it for all.
+     * How many readers in a row must get a page that used to be the node's own before it is stored.
+     * Otherwise, the first visitor who is treated like the node would confirm it for all.
      */
     private static final int UNANIMOUS = 8;
 
@@ -55,7 +55,7 @@ final class RenderHistory {
      */
     private final HintTable references = new HintTable();
 
-    /** The Vary header of each URL, and the renders that each audience has got. */
+    /** The Vary header of each URL, and the last stored render of each page that is kept warm. */
     private final HintTable notes = new HintTable();
 
     /** The variants whose latest renders were defective or differed. Guarded by this. */
@@ -72,15 +72,13 @@ final class RenderHistory {
      */
     record Sample(Render render, @Nullable PageText text, Label defect) {}
 
-    /** Whose render a reference is. */
-    enum Witness {
-        /** One of the site's {@link Browsers#READERS}, or any visitor if no proof is needed. */
-        READER,
-        /** Any other visitor who can confirm a response, but who may be treated like the node. */
-        FOREIGN,
-        /** The node itself, when it last stored a page that is kept warm. This outlasts a purge. */
-        WARM_COPY
-    }
+    /**
+     * A render that a visitor got.
+     *
+     * @param isReaders whether one of the site's {@linkplain Browsers#isReader readers} got it.
+     *     Every visitor counts as one if the response needs no proof.
+     */
+    record Reference(Render render, boolean isReaders) {}
 
     /** The recent history of a variant that cannot be stored at the moment. */
     private static final class Doubt {
@@ -89,11 +87,24 @@ final class RenderHistory {
 
         Label verdict = Label.NONE;
 
-        /** An answer that visitors did not get, or null. */
+        /** An answer that readers did not get, or null. */
         @Nullable Render refuted;
 
-        /** How many visitors in a row have got that answer since. */
+        /** How many readers in a row have got that answer since. */
         int agreements;
+
+        /** Updates what readers have shown, once the verdict includes the given render. */
+        void readerGot(Render render) {
+            if (answer != null
+                    && answer.render instanceof Exact
+                    && verdict.defect() == Reason.UNLIKE_VISITORS) {
+                refuted = answer.render;
+            }
+            agreements = render.matches(refuted) ? agreements + 1 : 0;
+            if (agreements == UNANIMOUS) {
+                refuted = null;
+            }
+        }
     }
 
     /**
@@ -106,19 +117,38 @@ final class RenderHistory {
         this.hash = hash;
     }
 
-    /** Returns the last render that a witness got, or null if none is remembered. */
-    @Nullable Render reference(String key, Witness witness) {
-        return references.get(hashOf(key, witness), clock.nanoTime()) instanceof Render render
-                ? render
+    /** Returns the last render that a visitor got, or null if none is remembered. */
+    @Nullable Render lastRender(String key) {
+        Reference last = reference(key);
+        return last == null ? null : last.render;
+    }
+
+    @Nullable Reference reference(String key) {
+        return references.get(hash.applyAsLong(key), clock.nanoTime()) instanceof Reference last
+                ? last
                 : null;
     }
 
-    private void setReference(String key, Witness witness, Render render) {
-        references.put(hashOf(key, witness), render, clock.nanoTime() + KEPT.toNanos());
+    private void setReference(String key, Render render, boolean isReader) {
+        Reference last = reference(key);
+        boolean isReaders =
+                isReader || (last != null && last.isReaders && render.matches(last.render));
+        references.put(hash.applyAsLong(key), new Reference(render, isReaders), expiry());
     }
 
-    private long hashOf(String key, Witness witness) {
-        return hash.applyAsLong(key) + witness.name().hashCode();
+    /** Returns the last stored render of a page that is kept warm, even after a purge. */
+    @Nullable Exact warmCopy(String key) {
+        return notes.get(hash.applyAsLong("warm " + key), clock.nanoTime()) instanceof Exact copy
+                ? copy
+                : null;
+    }
+
+    void setWarmCopy(String key, Exact copy) {
+        notes.put(hash.applyAsLong("warm " + key), copy, expiry());
+    }
+
+    private long expiry() {
+        return clock.nanoTime() + KEPT.toNanos();
     }
 
     /** Returns the names in the Vary header that a visitor last got for a URL. */
@@ -131,26 +161,8 @@ final class RenderHistory {
     void setVaried(String url, Collection<String> names) {
         if (!names.isEmpty() || !varied(url).isEmpty()) {
             // Many URLs have the same names.
-            notes.put(
-                    hash.applyAsLong(url),
-                    String.join(",", names).intern(),
-                    clock.nanoTime() + KEPT.toNanos());
+            notes.put(hash.applyAsLong(url), String.join(",", names).intern(), expiry());
         }
-    }
-
-    /**
-     * Returns whether one of the given {@linkplain Browsers#audience audience} has got a render.
-     */
-    boolean hasGot(String audience, String key, Exact render) {
-        long url = hash.applyAsLong(audience + ' ' + key);
-        return render.hashes().stream()
-                .anyMatch(each -> notes.get(url + each, clock.nanoTime()) != null);
-    }
-
-    void setGot(String audience, String key, Exact render) {
-        long url = hash.applyAsLong(audience + ' ' + key);
-        render.hashes()
-                .forEach(each -> notes.put(url + each, true, clock.nanoTime() + KEPT.toNanos()));
     }
 
     /** Returns whether the node's latest answer for any variant of a URL was rejected. */
@@ -179,14 +191,14 @@ final class RenderHistory {
         return doubt != null && doubt.answer != null;
     }
 
-    /** Returns whether visitors have lately kept getting another page than the given one. */
+    /** Returns whether readers have lately kept getting another page than the given one. */
     synchronized boolean isRefuted(String key, Render render) {
         Doubt doubt = doubts.get(key);
         return doubt != null && render.matches(doubt.refuted);
     }
 
     /** Records the response to a visitor's request. */
-    void visitorGot(String key, Witness witness, Sample sample) {
+    void visitorGot(String key, boolean isReader, Sample sample) {
         // Finding the differences takes a while, so it is done without the lock.
         Sample answer = pendingAnswer(key);
         Difference difference =
@@ -196,7 +208,7 @@ final class RenderHistory {
                                 && !answer.render.matches(sample.render)
                         ? Differences.between(answer.text, sample.text)
                         : Difference.UNKNOWN;
-        record(key, witness, sample, difference);
+        record(key, isReader, sample, difference);
     }
 
     private synchronized @Nullable Sample pendingAnswer(String key) {
@@ -205,20 +217,18 @@ final class RenderHistory {
     }
 
     private synchronized void record(
-            String key, Witness witness, Sample sample, Difference difference) {
+            String key, boolean isReader, Sample sample, Difference difference) {
         Doubt doubt = doubtAbout(key);
         if (sample.defect.equals(Label.NONE)) {
-            Render before = reference(key, witness);
-            setReference(key, witness, sample.render);
+            Render before = lastRender(key);
+            setReference(key, sample.render, isReader);
             if (doubt.answer != null) {
-                doubt.verdict =
-                        compare(doubt, doubt.answer.render, sample, before).with(difference);
+                doubt.verdict = compare(doubt.answer.render, sample, before).with(difference);
             } else if (!stillHolds(doubt.verdict, sample.render, before)) {
                 doubt.verdict = Label.NONE;
             }
-            doubt.agreements = sample.render.matches(doubt.refuted) ? doubt.agreements + 1 : 0;
-            if (doubt.agreements == UNANIMOUS) {
-                doubt.refuted = null;
+            if (isReader) {
+                doubt.readerGot(sample.render);
             }
         } else {
             doubt.verdict = sample.defect;
@@ -227,13 +237,11 @@ final class RenderHistory {
         save(key, doubt);
     }
 
-    private static Label compare(
-            Doubt doubt, Render answer, Sample sample, @Nullable Render before) {
+    private static Label compare(Render answer, Sample sample, @Nullable Render before) {
         if (answer.matches(sample.render) || before == null) {
             return Label.NONE;
         }
         if (sample.render.matches(before) || answer.matches(before)) {
-            doubt.refuted = answer instanceof Exact ? answer : null;
             return Label.of(Reason.UNLIKE_VISITORS);
         }
         return Label.of(sample.text == null ? Reason.UNLIKE_VISITORS : Reason.RANDOM_VALUE);
@@ -252,9 +260,15 @@ final class RenderHistory {
     }
 
     /** Records that the answer to the node's own request may be stored. */
-    synchronized void accept(String key, Witness witness, Render render) {
-        doubts.remove(key);
-        setReference(key, witness, render);
+    synchronized void accept(String key, boolean isReaders, Render render) {
+        Doubt doubt = doubtAbout(key);
+        doubt.answer = null;
+        doubt.verdict = Label.NONE;
+        if (isReaders) {
+            doubt.refuted = null;
+        }
+        save(key, doubt);
+        setReference(key, render, isReaders);
     }
 
     /** Records that the answer to the node's own request is not stored, and returns why. */

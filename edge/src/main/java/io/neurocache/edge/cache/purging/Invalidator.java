@@ -141,15 +141,15 @@ public final class Invalidator {
          * Creates an invalidation for the key, or returns null if the key cannot be expressed in a
          * purge.
          */
-        static @Nullable Pending of(Object client, String key) {
+        static @Nullable Pending of(Object client, String key, Purge.Mode mode) {
             Lane lane = new Lane(client, Cause.URL);
             String object = VariantName.object(key);
             String tag = LongUrls.tagOf(object);
             if (tag != null) {
-                return new Pending(lane, key, Purge.Target.TAGS, tag, Purge.Mode.INVALIDATE);
+                return new Pending(lane, key, Purge.Target.TAGS, tag, mode);
             }
             return !LongUrls.isLong(object) && NAME.matcher(key).matches()
-                    ? new Pending(lane, key, Purge.Target.KEYS, key, Purge.Mode.INVALIDATE)
+                    ? new Pending(lane, key, Purge.Target.KEYS, key, mode)
                     : null;
         }
     }
@@ -258,10 +258,10 @@ public final class Invalidator {
     }
 
     /**
-     * Invalidates an object on this node immediately, and queues the same for the cluster on behalf
-     * of the exchange's client.
+     * Invalidates an object on this node immediately, and queues a purge in the given mode for the
+     * cluster on behalf of the exchange's client.
      */
-    public void invalidate(Exchange cause, String name) {
+    public void invalidate(Exchange cause, String name, Purge.Mode mode) {
         unsettled.merge(VariantName.object(name), 1, Integer::sum);
         boolean isFound = false;
         for (String key : CacheKey.keysMatchedBy(name)) {
@@ -269,7 +269,7 @@ public final class Invalidator {
         }
         // Count drained peers as well, because they may still hold copies.
         boolean isNeeded = isFound || !upstreams.peerPorts().isEmpty();
-        Pending pending = isNeeded ? Pending.of(cause.visitor().client(), name) : null;
+        Pending pending = isNeeded ? Pending.of(cause.visitor().client(), name, mode) : null;
         if (pending == null) {
             settle(name);
         } else {

@@ -116,9 +116,14 @@ public final class WritePurges implements ChangeDetector {
     public @Nullable Purges responded(
             Exchange exchange, CacheRequest request, EditPattern.Body body, ResponseHead response) {
         RequestHead head = exchange.request();
+        boolean isDeleted = hasDeleted(head, response) && isSignedIn(exchange, request);
         for (String target : Invalidation.targets(head, response)) {
+            var mode =
+                    isDeleted && target.equals(head.target())
+                            ? Purge.Mode.HARD
+                            : Purge.Mode.INVALIDATE;
             for (String name : routes.get().keysOf("//" + head.authority() + target)) {
-                invalidator.invalidate(exchange, name);
+                invalidator.invalidate(exchange, name, mode);
             }
         }
         if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
@@ -142,24 +147,12 @@ public final class WritePurges implements ChangeDetector {
         if (effect == Effect.EXPIRE_SPARINGLY) {
             tickets.addAll(expireSparingly(exchange, request));
         }
-        if (hasDeleted(head, response) && isSignedIn(exchange, request)) {
-            for (String name : routes.get().keysOf("//" + head.authority() + head.target())) {
-                var change =
-                        new Change(
-                                Purge.Target.KEYS,
-                                name,
-                                Purge.Mode.WITHDRAW,
-                                Invalidator.Cause.ANONYMOUS);
-                tickets.add(purge(exchange, change, null, clock.nanoTime()));
-            }
-        }
         return tickets.isEmpty() ? null : done -> await(exchange, tickets, maxMillis, done);
     }
 
     /** Many applications answer any method with the page itself, so that shows no deletion. */
     private static boolean hasDeleted(RequestHead write, ResponseHead response) {
         return write.method().equals("DELETE")
-                && !Invalidation.targets(write, response).isEmpty()
                 && (response.status() != 200 || MediaTypes.isJson(response.fields()));
     }
 

@@ -17,6 +17,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.ResponseTimes;
@@ -356,14 +357,15 @@ public record CacheRequest(
             return true;
         }
         Fields fields = head.fields();
-        if (terms.isForeign()
-                && route != null
-                && !route.isConfirmedFor(key, fields, stored.fields())) {
-            return false;
-        }
-        return (terms.includesSignedIn() || !isSignedIn())
+        return !needsBetterProof(stored)
+                && (terms.includesSignedIn() || !isSignedIn())
                 && (!Outlook.mayNotFit(terms, fields)
                         || Outlook.of(terms, head, stored.fields()).fits(fields));
+    }
+
+    /** Returns whether this is a reader's request, and only others have confirmed a response. */
+    public boolean needsBetterProof(StoredHead stored) {
+        return stored.terms().isForeign() && Browsers.isReader(head.fields(), key, stored.fields());
     }
 
     /**

@@ -18,6 +18,7 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VariantName;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.store.ObjectRef;
@@ -139,7 +140,7 @@ public final class SliceSource {
      */
     void invalidate(Exchange exchange, CacheRequest request, Slices slices) {
         if (isHeadStored(request, slices)) {
-            invalidator.invalidate(exchange, headName(request));
+            invalidator.invalidate(exchange, headName(request), Purge.Mode.INVALIDATE);
         }
     }
 

@@ -351,9 +351,7 @@ final class Transfer implements Slots.Holder {
      * while the server could take more of the request body.
      */
     Pace.Side awaitedSide() {
-        // An origin answers a GET without waiting for its body.
-        boolean awaitsBody = !isBodyComplete() && isWritable() && !head.isRead();
-        boolean awaitsClient = (paused && hasResponse()) || awaitsBody;
+        boolean awaitsClient = (paused && hasResponse()) || (!isBodyComplete() && isWritable());
         return awaitsClient ? Pace.Side.CLIENT : Pace.Side.ORIGIN;
     }
 

@@ -3,16 +3,12 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.Fields;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the requests of a site's readers. Origins often treat scripts, crawlers and hotlinks
  * as they treat the node, so only a reader's response shows what the site really sends.
  */
 public final class Browsers {
-    /** The {@link #audience} of the readers of the site itself. */
-    public static final String READERS = "readers";
-
     private Browsers() {}
 
     /**
@@ -29,33 +25,29 @@ public final class Browsers {
     }
 
     /**
-     * Returns who has sent a request, if it is someone who must not get a copy that only others
+     * Returns whether a request is from one of the site's readers, who get no copy that only others
      * have confirmed. For a page, these are the browsers that name a language, which monitors and
-     * scrapers often omit. For an image, they are the browsers on the site's own pages.
+     * scrapers often omit. For an image, they are the browsers on the site's own pages, which may
+     * have another host under the same domain. A subdomain of the image's host is another site.
      *
      * @param key the cache key of the requested URL
-     * @return {@link #READERS}, the host of a page under a related domain, which confirms an image
-     *     only for itself, or null for anyone else
      */
-    public static @Nullable String audience(Fields request, String key, Fields response) {
+    public static boolean isReader(Fields request, String key, Fields response) {
         if (!haveSent(request)) {
-            return null;
+            return false;
         }
         if (MediaTypes.isHtml(response)) {
-            return request.contains("Accept-Language") ? READERS : null;
+            return request.contains("Accept-Language");
         }
-        // Browsers send this header only over HTTPS.
-        String relation = request.first("Sec-Fetch-Site");
         AbsoluteUrl url = AbsoluteUrl.ofKey(key);
         String referrer = request.first("Referer");
         AbsoluteUrl page = referrer == null ? null : url.resolve(referrer);
-        if ("same-origin".equals(relation) || (page != null && page.host().equals(url.host()))) {
-            return READERS;
+        if (page != null && (isWithin(url, page) || isWithin(page, url))) {
+            return isWithin(url, page);
         }
-        boolean isRelated =
-                "same-site".equals(relation)
-                        || (page != null && (isWithin(url, page) || isWithin(page, url)));
-        return isRelated ? "//" + (page == null ? "" : page.host()) : null;
+        // Browsers send this header only over HTTPS.
+        String relation = request.first("Sec-Fetch-Site");
+        return "same-origin".equals(relation) || "same-site".equals(relation);
     }
 
     /** Returns whether the first host is the second or its subdomain, apart from any "www.". */

@@ -110,7 +110,7 @@ public record Label(String value) {
     }
 
     /**
-     * Adds that none of the site's {@linkplain Browsers#READERS readers} has confirmed the
+     * Adds that none of the site's {@linkplain Browsers#isReader readers} has confirmed the
      * response.
      */
     public Label asForeign() {

@@ -84,7 +84,6 @@ public final class Route {
     private final FieldChanges requestFields;
     private final CookieFilter cookieFilter;
     private final Predicate<String> isSetByOrigin;
-    private final LocalState.Confirmations confirmations;
     private final Combination rules;
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
@@ -181,7 +180,6 @@ public final class Route {
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();
         isSetByOrigin = cookie -> local.cookies().mayHaveSet(site, cookie);
-        confirmations = local.confirmations();
         personalVariables =
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
@@ -790,11 +788,6 @@ public final class Route {
      */
     public boolean isForOneClient(Fields response) {
         return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
-    }
-
-    /** Returns whether a request may get a copy that none of the site's readers has confirmed. */
-    public boolean isConfirmedFor(String key, Fields request, Fields copy) {
-        return confirmations.isConfirmedFor(key, request, copy);
     }
 
     public CookieFilter cookieFilter() {

@@ -25,6 +25,7 @@ class PageEndTest {
                 "<html><p>A stray tag</html>More text",
                 "<html>Text</html><b>Fatal error</b>: out of memory",
                 "<html>Text</html><script>start(",
+                "<html><div>widget</body></html></div><div>menu</div>",
                 "<html>Text</html><div hidden><div>Part</div>",
                 "<li>A fragment <a href=\"/"
             })

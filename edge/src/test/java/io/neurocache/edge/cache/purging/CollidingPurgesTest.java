@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class CollidingPurgesTest {
     @Test
     void queuedInvalidationsAreFoundQuickly() {
-        assertFastAsHashKeys(url -> Objects.requireNonNull(Invalidator.Pending.of("client", url)));
+        assertFastAsHashKeys(url ->
+                Objects.requireNonNull(Invalidator.Pending.of("client", url, Purge.Mode.HARD)));
     }
 
     @Test

@@ -161,10 +161,7 @@ final class LimitedOrigin implements AutoCloseable {
      * @param length the length of the body, or -1 to send it in chunks
      */
     RecordedCall upload(Object client, String target, long length) {
-        return upload(client, OriginRig.request("POST", target), length);
-    }
-
-    RecordedCall upload(Object client, RequestHead head, long length) {
+        RequestHead head = OriginRig.request("POST", target);
         return send(call(client), head, length).with(to -> to.sendBody(RecordedCall.buffer("x")));
     }
 

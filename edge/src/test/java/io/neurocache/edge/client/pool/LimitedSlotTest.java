@@ -64,14 +64,6 @@ class LimitedSlotTest {
     }
 
     @Test
-    void aGetKeepsItsSlotWhileItsBodyIsMissing() {
-        origin.upload("scraper", OriginRig.request("GET", "/deaf/3000"), 10);
-
-        passMillis(2000);
-        assertThat(origin.freeSlots()).isEqualTo(MAX - 1);
-    }
-
-    @Test
     void anUploadThatTheOriginReadsSlowlyKeepsItsSlot() {
         origin.upload("editor", "/deaf/3000", -1)
                 .with(to -> to.sendBody(RecordedCall.buffer("x".repeat(1 << 20))));

@@ -124,7 +124,6 @@ class TrafficRecorderTest {
     }
 
     private Routes register(Routes routes) {
-        return routes.withLocalState(
-                new LocalState(recorder::series, new LearnedCookies(), (_, _, _) -> false));
+        return routes.withLocalState(new LocalState(recorder::series, new LearnedCookies()));
     }
 }

@@ -86,9 +86,7 @@ class CookieReplicatorTest {
                     new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.NONE)
                             .with(RouteKey.LOGIN_COOKIES, List.of(Glob.ofName("app_*")))
                             .with(RouteKey.KEY_COOKIES, List.of(Glob.ofText("lang")));
-            routes =
-                    new Routes(List.of(rule))
-                            .withLocalState(new LocalState(_ -> 0, cookies, (_, _, _) -> false));
+            routes = new Routes(List.of(rule)).withLocalState(new LocalState(_ -> 0, cookies));
             cookies.configure(Routes.PENDING);
             cookies.configure(routes);
         }

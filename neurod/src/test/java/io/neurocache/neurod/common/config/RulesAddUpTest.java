@@ -85,7 +85,7 @@ final class RulesAddUpTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"[]|ttl: 1h", "[/a, '^/b']|ttl: 1h", "[/a, /b]|ttl: soon"})
+            value = {"[]|ttl: 1h", "[/a, '/{b']|ttl: 1h", "[/a, /b]|ttl: soon"})
     void anErrorInARouteWithSeveralPathsIsReportedOnce(String paths, String key) {
         String route = "{ path: " + paths + ", " + key + " }";
 
