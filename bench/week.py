@@ -118,8 +118,7 @@ class WordPressHandler(http.server.BaseHTTPRequestHandler):
             self.respond(200, {"Content-Type": "image/png", "Last-Modified": "Fri, 01 Jan 2016 00:00:00 GMT"}, "file")
         elif access_log.is_page(self.path):
             # The number is in a header, because it would otherwise make every render of a page look like a change.
-            headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders"),
-                       "Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
+            headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders")}
             self.server.render_times[cache_key(self.path)] = self.server.clock.seconds()
             text = f"Edition {content.edition}, version {content.version(self.path)}"
             page = f"<html><head></head><body><h1>{html.escape(path)}</h1><p>{text}</p>{FILLER}</body></html>"
@@ -268,6 +267,9 @@ class Varnish(Peer):
 
 class NeuroCache(Cache):
     def start(self, cleanup, clock, neurod, settings, model="shipped"):
+        # The generic preset is for other applications, whose pages lack this mark and must be confirmed by a browser.
+        if settings["preset"] == "wordpress":
+            self.origin.page_headers = {"Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
         site = {"origin": f"http://127.0.0.1:{self.origin.server_port}", "http": "serve"} | settings
         probe = {"origin": f"http://127.0.0.1:{WordPress(Content(), clock).server_port}", "http": "serve",
                  "preset": "none", "default-ttl": "365d", "max-ttl": "365d", "prefetch": "off"}
@@ -408,7 +410,7 @@ class Replay:
             headers["Referer"] = f"http://{HOST}" * request.referrer.startswith("/") + request.referrer
         # The log lacks these headers. Robots that pose as browsers get them too, so they do not give people away.
         if not access_log.ROBOT.search(request.user_agent):
-            headers["Sec-Fetch-Dest"] = destination
+            headers |= {"Accept-Language": "en-US,en;q=0.5", "Sec-Fetch-Dest": destination}
             if request.kind == PAGE:
                 headers |= {"Accept": "text/html,*/*;q=0.8", "Sec-Fetch-Mode": "navigate"}
         connections = [cache.send("GET", request.target, headers, self.address(request)) for cache in caches]
