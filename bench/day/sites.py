@@ -146,7 +146,7 @@ class GhostMagazine(Site):
             self._create()
 
     def _create(self):
-        owner = Browser(self.url)
+        owner = OriginVisitor(self)
         # Posts show their author's name, so USER appears only in the email address.
         account = {"name": "Owner", "email": f"{USER}@example.com", "password": PASSWORD, "blogTitle": "Magazine"}
         self.call(owner, "POST", "authentication/setup/", setup=[account])

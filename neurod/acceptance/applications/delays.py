@@ -227,9 +227,8 @@ class WordPressChanges(Changes):
 class GhostChanges(Changes):
     def start(self):
         """Starts the site and the node, and returns the title and the function of each check."""
-        # A new magazine is filled through the site's public URL, so the node has to run first.
-        self.node.start_service(f"neurod localhost:{ORIGIN_PORT}", ready="Dashboard")
         self.site.start()
+        self.node.start_service(f"neurod localhost:{ORIGIN_PORT}")
         self.editor = OriginVisitor(self.site)
         self.site.sign_in(self.editor, PASSWORD)
         return [
