@@ -13,13 +13,14 @@ from pathlib import Path
 
 import delays
 import generic
+import hits
 import soak
 from application import PASSWORD, USER
 from apps.astro import Astro
 from apps.django import Django
 from apps.mediawiki import MediaWiki
 from apps.nextjs import NextJs
-from apps.unrecognized import DokuWiki, DokuWikiWithRecipe, Express, Gitea, Nuxt, Redmine
+from apps.unrecognized import DokuWiki, Express, Gitea, Nuxt, Redmine
 from apps.wordpress import WordPress
 from checks import check_application
 from day import comparison
@@ -31,10 +32,7 @@ from sites import build as build_with_aot_cache
 from system import BUILD, REPOSITORY, SUITE, Failure, expect, expect_clean_logs, install_debian_packages, run
 
 APPLICATIONS = {"wordpress": WordPress, "mediawiki": MediaWiki, "django": Django, "nextjs": NextJs, "astro": Astro}
-UNRECOGNIZED = {
-    "gitea": Gitea, "redmine": Redmine, "dokuwiki": DokuWiki, "dokuwiki-recipe": DokuWikiWithRecipe, "nuxt": Nuxt,
-    "express": Express,
-}
+UNRECOGNIZED = {"gitea": Gitea, "redmine": Redmine, "dokuwiki": DokuWiki, "nuxt": Nuxt, "express": Express}
 SITES = APPLICATIONS | UNRECOGNIZED
 CLIENTS = {path.stem: importlib.import_module(f"clients.{path.stem}") for path in sorted(SUITE.glob("clients/*.py"))}
 NAMES = [*SITES, *CLIENTS, "readme"]
@@ -54,14 +52,19 @@ def main():
     parser.add_argument(
         "--delays", action="store_true",
         help=f"measure how late scheduled posts and other changes appear on these sites: {', '.join(delays.SITES)}")
+    parser.add_argument(
+        "--hits", action="store_true",
+        help=f"measure the hits of new guests in Chromium on these sites: {', '.join(hits.SITES)}")
     parser.add_argument("--minutes", type=float, default=7, help="the length of that day's traffic (default: 7)")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    known = soak.SITES if options.soak else comparison.SITES if options.day else delays.SITES if options.delays else NAMES
+    modes = [(options.soak, soak), (options.day, comparison), (options.delays, delays), (options.hits, hits)]
+    chosen = [module for is_chosen, module in modes if is_chosen]
+    expect(len(chosen) <= 1, "choose only one of --day, --delays, --hits and --soak")
+    known = chosen[0].SITES if chosen else NAMES
     names = options.names or known
     for name in names:
         expect(name in known, f"unknown name {name}; choose from {', '.join(known)}")
-    expect(options.day + options.delays + bool(options.soak) <= 1, "choose only one of --day, --delays and --soak")
     expect(options.day or not options.stress, "--stress requires --day")
     expect(options.minutes >= 1, "--minutes must be at least 1")
     expect(options.soak is None or options.soak > 0, "--soak requires at least one minute")
@@ -78,6 +81,8 @@ def main():
         comparison.check(logs, options.minutes, cache_mib, RESULTS / test / f"{test}.svg")
     elif options.isolated and options.delays:
         delays.check({name: new_log_directory(f"delays/{name}") for name in names}, RESULTS / "delays/results.md")
+    elif options.isolated and options.hits:
+        hits.check({name: new_log_directory(f"hits/{name}") for name in names}, RESULTS / "hits/results.md")
     elif options.isolated:
         check(names)
     else:
@@ -93,6 +98,9 @@ def main():
         elif options.delays:
             delays.install_tools(names)
             prepare(delays.SITES[name] for name in names)
+        elif options.hits:
+            hits.install_tools()
+            prepare(hits.SITES[name] for name in names)
         else:
             prepare(subject for name, subject in (SITES | CLIENTS).items() if name in names)
         # In the new namespaces, the default ports are free, the internet is unreachable, and no process can

@@ -1,4 +1,4 @@
-"""Checks that `--preset generic` alone caches an application's pages for guests, and that its editor can still work."""
+"""Checks that `--preset generic` and the guide's command cache an application's pages, and that its editor can work."""
 
 import json
 import subprocess
@@ -17,8 +17,8 @@ def check(application, record):
     application.start()
     with Node(application.logs / "node.log") as node, chromium(application.url) as editor:
         node.start_service(f"neurod localhost:{ORIGIN_PORT} --preset generic")
-        if application.recipe:
-            node.shell(f"neuroctl site set {application.recipe}")
+        if application.has_recipe:
+            node.shell(application.recipe())
         record("hits for new guests", lambda: guests_get_hits(application))
         record("hits for a guest in Chromium", lambda: count_browser_hits(application))
         record("signing in", lambda: signs_in(application, editor))

@@ -99,6 +99,12 @@ def install_npm_project(source, releases=()):
     stamp.touch()
 
 
+def install_chromium():
+    """Installs Chromium, and the script through which the checks use it."""
+    install_debian_packages(["chromium"])
+    install_npm_project(SUITE / "sites/chromium")
+
+
 @contextmanager
 def download_directory(name):
     """Yields a temporary directory in INSTALLS, so that an interrupted download is not mistaken for a complete one."""

@@ -7,9 +7,10 @@ import secrets
 import shutil
 from pathlib import Path
 
+import guide
 from application import NEW_TEXT, PASSWORD, USER, PhpApplication, Site
 from browser import OriginVisitor
-from system import INSTALLS, SUITE, install_conda_package, install_debian_packages, install_npm_project, run
+from system import INSTALLS, SUITE, install_chromium, install_conda_package, install_npm_project, run
 
 OLD_TEXT = "First edition"
 
@@ -24,19 +25,23 @@ class UnrecognizedApplication(Site):
     edit: list
     # The steps that sign out, starting on the first public page.
     sign_out: list
-    # The arguments for `neuroctl site set` that docs/guides/applications.md recommends, if any.
-    recipe = None
+    # Whether the application needs the command that docs/guides/applications.md shows under its name.
+    has_recipe = False
     # Whether a browser gets a session from something that a page loads, and thus no hits after its first page.
     browsers_get_sessions = False
 
     @classmethod
     def install(cls):
-        install_debian_packages([*cls.debian_packages, "chromium"])
-        install_npm_project(SUITE / "sites/chromium")
+        super().install()
+        install_chromium()
+
+    def recipe(self):
+        return guide.command("applications.md", self.name)
 
 
 class Gitea(UnrecognizedApplication):
     name = "Gitea"
+    has_recipe = True
     public_pages = ["/", "/explore/repos", "/owner/notes", "/owner/notes/issues", "/owner/notes/commits/branch/main"]
     edited_pages = ["/owner/notes", "/explore/repos"]
     login_page = "/user/login"
@@ -73,6 +78,7 @@ class Gitea(UnrecognizedApplication):
 
 class Redmine(UnrecognizedApplication):
     name = "Redmine"
+    has_recipe = True
     debian_packages = ["redmine", "redmine-sqlite", "thin"]
     public_pages = ["/", "/projects", "/projects/notes", "/projects/notes/issues", "/issues/1"]
     edited_pages = ["/projects/notes", "/projects"]
@@ -98,6 +104,7 @@ class Redmine(UnrecognizedApplication):
 
 class DokuWiki(UnrecognizedApplication):
     name = "DokuWiki"
+    has_recipe = True
     debian_packages = [*PhpApplication.debian_packages, "dokuwiki"]
     public_pages = [f"/doku.php?id={page}" for page in ("start", "notes", "wiki:welcome", "wiki:syntax", "wiki:dokuwiki")]
     edited_pages = ["/doku.php?id=notes"]
@@ -107,7 +114,6 @@ class DokuWiki(UnrecognizedApplication):
         ("click", "#dw__login button")]
     edit = [("click", "#dokuwiki__pagetools .edit a"), ("fill", "#wiki__text", NEW_TEXT), ("click", "#edbtn__save")]
     sign_out = [("click", ".action.logout a")]
-    browsers_get_sessions = True
 
     def start(self):
         shutil.copytree(SUITE / "sites/dokuwiki", self.directory, dirs_exist_ok=True)
@@ -119,12 +125,6 @@ class DokuWiki(UnrecognizedApplication):
         (self.directory / "users.auth.php").write_text(f"editor:{digest}:{USER}:editor@example.org:user\n")
         (self.directory / "acl.auth.php").write_text("* @ALL 1\n* @user 8\n")
         self.start_apache(self.directory / "apache.conf")
-
-
-class DokuWikiWithRecipe(DokuWiki):
-    name = "DokuWiki with its recipe"
-    recipe = "'pass-cookies=DW*'"
-    browsers_get_sessions = False
 
 
 class Blog(UnrecognizedApplication):
