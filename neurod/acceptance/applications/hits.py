@@ -101,7 +101,10 @@ class Trial:
         return "; hit" in cache_status
 
     def _advice(self) -> str | None:
-        match = re.search(r"neuroctl site set .*", self._run("neuroctl status"))
+        # On a busy machine, the default timeout would make the command leave out the node's problems.
+        status = self._run("neuroctl status --timeout 60s")
+        expect("Unknown:" not in status, f"neuroctl status could not check the node:\n{status}")
+        match = re.search(r"neuroctl site set .*", status)
         return match[0] if match else None
 
     def _run(self, command: str) -> str:
