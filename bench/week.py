@@ -266,9 +266,9 @@ class Varnish(Peer):
 
 
 class NeuroCache(Cache):
-    def start(self, cleanup, clock, neurod, settings, model="shipped"):
-        # The generic preset is for other applications, whose pages lack this mark and must be confirmed by a browser.
-        if settings["preset"] == "wordpress":
+    def start(self, cleanup, clock, neurod, settings, model="shipped", has_marks=True):
+        # A page without this mark is stored only once a browser has confirmed it.
+        if has_marks:
             self.origin.page_headers = {"Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
         site = {"origin": f"http://127.0.0.1:{self.origin.server_port}", "http": "serve"} | settings
         probe = {"origin": f"http://127.0.0.1:{WordPress(Content(), clock).server_port}", "http": "serve",
@@ -459,12 +459,14 @@ def rows(options):
         "purges, refreshes and a warmer with the node's renders": refreshed | same_renders | {"warm_pages": 300},
     }
     wordpress, generic = {"preset": "wordpress"}, {"preset": "generic"}
+    warm = generic | {"stale-while-revalidate": "9h", "prefetch": "warm"}
     nodes = {
         "NeuroCache without prefetching": {"settings": wordpress | {"prefetch": "off"}},
         "NeuroCache with counting in place of GPT-2": {"settings": wordpress, "model": "rate"},
         DEFAULT_NODE: {"settings": wordpress},
         "NeuroCache, generic preset": {"settings": generic},
-        "NeuroCache, generic preset kept warm": {"settings": generic | {"stale-while-revalidate": "9h", "prefetch": "warm"}},
+        "NeuroCache, generic preset kept warm": {"settings": warm},
+        "NeuroCache, generic preset kept warm, without marks": {"settings": warm, "has_marks": False},
     }
     table = {f"{program}, {name}": (kind, settings)
              for name, settings in peers.items() for program, kind in (("nginx", Nginx), ("Varnish", Varnish))}

@@ -48,7 +48,9 @@ def planted(request, name):
         "device-and-nonce": f"{'Tap' if 'Mobile' in request.headers['User-Agent'] else 'Click'} {nonce}",
         "nonce": nonce,
     }
-    return page(request, "{{ text }}", text=texts[name])
+    response = page(request, "{{ text }}", text=texts[name])
+    response["Content-Security-Policy"] = f"script-src 'nonce-{nonce}'"
+    return response
 
 
 admin.site.register(Post)

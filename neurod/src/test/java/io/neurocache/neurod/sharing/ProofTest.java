@@ -227,6 +227,19 @@ class ProofTest {
     }
 
     @Test
+    void twoEditsOfAQuietPageAreNoRandomValue() throws Exception {
+        start(GENERIC + ", prefetch: on");
+        visit(2);
+        rig.pass(Duration.ofMinutes(59));
+        answer = _ -> page("", "First edit");
+        refresh();
+        rig.pass(Duration.ofHours(3));
+        answer = _ -> page("", "Second edit");
+        assertThat(status()).endsWith("detail=first-visit");
+        assertThat(rig.edge().pageProblems()).isEmpty();
+    }
+
+    @Test
     void readersGetHitsAfterAnEditOfAPageThatOnlyOthersHadConfirmed() throws Exception {
         start(GENERIC);
         visit(3);

@@ -375,6 +375,9 @@ public final class PassThrough implements OriginListener {
         Storability.Reason why = notStored == null ? learnFrom(fromOrigin) : notStored;
         if (why != null) {
             why = underlying(why);
+            if (why == Storability.Reason.FIRST_VISIT) {
+                ConfirmedPages.announce(exchange, request, fromOrigin, clock);
+            }
             // In observe mode, operators need to know what else would prevent caching.
             Storability.Reason obstacle =
                     why == Storability.Reason.OBSERVED && !isForEveryone(fromOrigin)

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * -------------------------  ---------------------------------------------------------
  * the node's answer          The page has changed, and is stored on the next request.
  * what the last visitor got  The node gets a page of its own.
- * a third page               The page differs in every render.
+ * a third page               The page differs in every render, unless time has passed.
  * </pre>
  *
  * <p>Anything may be forgotten at any time. That costs a miss, but never lets a page be stored
@@ -42,6 +42,9 @@ final class RenderHistory {
      * Otherwise, the first visitor who is treated like the node would confirm it for all.
      */
     private static final int UNANIMOUS = 8;
+
+    /** After this long, a third version of a page may just be its second edit. */
+    private static final Duration SHORTLY = Duration.ofMinutes(10);
 
     private static final int MAX_DOUBT_BYTES = 6 << 20;
     private static final int DOUBT_BYTES = 1 << 10;
@@ -85,6 +88,7 @@ final class RenderHistory {
         /** The node's answer, until a visitor's response has been compared with it. */
         @Nullable Sample answer;
 
+        long answeredNanos;
         Label verdict = Label.NONE;
 
         /** An answer that readers did not get, or null. */
@@ -223,7 +227,8 @@ final class RenderHistory {
             Render before = lastRender(key);
             setReference(key, sample.render, isReader);
             if (doubt.answer != null) {
-                doubt.verdict = compare(doubt.answer.render, sample, before).with(difference);
+                doubt.verdict =
+                        compare(doubt, doubt.answer.render, sample, before).with(difference);
             } else if (!stillHolds(doubt.verdict, sample.render, before)) {
                 doubt.verdict = Label.NONE;
             }
@@ -237,12 +242,15 @@ final class RenderHistory {
         save(key, doubt);
     }
 
-    private static Label compare(Render answer, Sample sample, @Nullable Render before) {
+    private Label compare(Doubt doubt, Render answer, Sample sample, @Nullable Render before) {
         if (answer.matches(sample.render) || before == null) {
             return Label.NONE;
         }
         if (sample.render.matches(before) || answer.matches(before)) {
             return Label.of(Reason.UNLIKE_VISITORS);
+        }
+        if (clock.nanoTime() - doubt.answeredNanos > SHORTLY.toNanos()) {
+            return Label.NONE;
         }
         return Label.of(sample.text == null ? Reason.UNLIKE_VISITORS : Reason.RANDOM_VALUE);
     }
@@ -284,6 +292,7 @@ final class RenderHistory {
             doubt.verdict = Label.of(Reason.UNLIKE_VISITORS).with(doubt.verdict.difference());
         }
         doubt.answer = sample;
+        doubt.answeredNanos = clock.nanoTime();
         save(key, doubt);
         Reason known = doubt.verdict.defect();
         return known == Reason.RANDOM_VALUE || known == Reason.UNLIKE_VISITORS
