@@ -62,10 +62,13 @@ def guests_get_hits(application):
 
 def count_browser_hits(application):
     """Counts the hits of a guest who also loads the images and scripts, any of which may start a session."""
-    # The first guest stores the pages again, in case they have expired or vary by the browser's Accept header.
-    for _ in range(2):
-        with chromium(application.url) as guest:
-            hits = ["; hit" in guest("goto", page)["cache-status"] for page in application.public_pages]
+    with chromium(application.url) as guest:
+        # Pages that vary by the Accept header must be confirmed again for Chromium. That takes new guests, because a
+        # page that passes through may give its guest a session.
+        for page in application.public_pages * 2:
+            guest("goto", page)
+            guest("startOver")
+        hits = ["; hit" in guest("goto", page)["cache-status"] for page in application.public_pages]
     expect(hits[0] if application.browsers_get_sessions else all(hits), f"the pages' hits were {hits}")
     return f"{sum(hits)} of {len(hits)}"
 
