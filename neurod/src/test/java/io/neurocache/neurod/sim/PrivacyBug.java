@@ -129,7 +129,7 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/inspection/Proof.java",
-            "if ([isLast && last.isReaders()])",
+            "if ([same != null && same.isReaders()])",
             "true"),
     NUMBERS_ARE_HARMLESS(
             Site.GENERIC,

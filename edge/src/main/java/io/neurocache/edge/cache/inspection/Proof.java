@@ -79,22 +79,23 @@ final class Proof {
 
     private Witness witnessOf(String key, Exact answer) {
         Reference last = history.reference(key);
-        boolean isLast = last != null && answer.matches(last.render());
-        if (isLast && last.isReaders()) {
+        Reference same = last != null && answer.matches(last.render()) ? last : null;
+        if (same != null && same.isReaders()) {
             return Witness.READER;
         }
         Label ofCopy = labelOfCopy();
         if (answer.matches(Exact.of(ofCopy)) || answer.matches(firstRender)) {
             return ofCopy.isForeign() ? Witness.OTHER : Witness.READER;
         }
-        return isLast || ofPeer.isForeign() ? Witness.OTHER : Witness.NOBODY;
+        return same != null || ofPeer.isForeign() ? Witness.OTHER : Witness.NOBODY;
     }
 
     /** A site that is kept warm cannot wait for a browser to open each page that has changed. */
     private boolean mayBeEdited(String key, Exact page) {
         Exact copy = Exact.of(labelOfCopy());
+        Exact stored = copy == null ? history.warmCopy(key) : copy;
         return isWarm()
-                && (copy == null ? history.warmCopy(key) : copy) instanceof Exact stored
+                && stored != null
                 && stored.title() == page.title()
                 && !request.isFromPeer().getAsBoolean();
     }

@@ -116,16 +116,7 @@ public final class WritePurges implements ChangeDetector {
     public @Nullable Purges responded(
             Exchange exchange, CacheRequest request, EditPattern.Body body, ResponseHead response) {
         RequestHead head = exchange.request();
-        boolean isDeleted = hasDeleted(head, response) && isSignedIn(exchange, request);
-        for (String target : Invalidation.targets(head, response)) {
-            var mode =
-                    isDeleted && target.equals(head.target())
-                            ? Purge.Mode.HARD
-                            : Purge.Mode.INVALIDATE;
-            for (String name : routes.get().keysOf("//" + head.authority() + target)) {
-                invalidator.invalidate(exchange, name, mode);
-            }
-        }
+        invalidateTargets(exchange, request, response);
         if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
             return null;
         }
@@ -148,6 +139,20 @@ public final class WritePurges implements ChangeDetector {
             tickets.addAll(expireSparingly(exchange, request));
         }
         return tickets.isEmpty() ? null : done -> await(exchange, tickets, maxMillis, done);
+    }
+
+    private void invalidateTargets(Exchange exchange, CacheRequest request, ResponseHead response) {
+        RequestHead head = exchange.request();
+        boolean isDeleted = hasDeleted(head, response) && isSignedIn(exchange, request);
+        for (String target : Invalidation.targets(head, response)) {
+            var mode =
+                    isDeleted && target.equals(head.target())
+                            ? Purge.Mode.HARD
+                            : Purge.Mode.INVALIDATE;
+            for (String name : routes.get().keysOf("//" + head.authority() + target)) {
+                invalidator.invalidate(exchange, name, mode);
+            }
+        }
     }
 
     /** Many applications answer any method with the page itself, so that shows no deletion. */

@@ -272,22 +272,25 @@ public record Freshness(
                         && directives.staleWhileRevalidate() == CacheControl.ABSENT
                         && (policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES
                                 || isEstimatedFile(response, source, policy));
-        // The route may have overridden the other directives, but this one is about outages only.
-        long ifError =
-                (policy.sharesGuestPages() ? CacheControl.ofResponse(fields) : directives)
-                        .staleIfError();
         return new Freshness(
                 responseTimes.responseTimeMillis(),
                 correctedInitialAge(fields, responseTimes),
                 lifetime.millis(),
                 shortenedSeconds,
                 whileRevalidate,
-                explicitlyForbidden ? 0 : ifError,
+                explicitlyForbidden ? 0 : staleIfError(fields, directives, policy),
                 noCache,
                 explicitlyForbidden || shared,
                 PurgeState.NONE,
                 hasOwnWindow,
                 source);
+    }
+
+    /** The route may have overridden the other directives, but this one is about outages only. */
+    private static long staleIfError(
+            Fields response, CacheControl.Response directives, StorePolicy policy) {
+        return (policy.sharesGuestPages() ? CacheControl.ofResponse(response) : directives)
+                .staleIfError();
     }
 
     private static Source sourceOf(
