@@ -122,7 +122,10 @@ class PeerCopiesSimulationTest {
                 seeds,
                 () -> {
                     hasLifetime = false;
-                    assertThat(firstOfThree("GET").cacheStatus()).endsWith("detail=first-visit");
+                    Reply first =
+                            firstOfThree(
+                                    "GET", "User-Agent", "Mozilla/5.0", "Accept-Language", "en");
+                    assertThat(first.cacheStatus()).endsWith("detail=first-visit");
                 });
     }
 

@@ -196,6 +196,10 @@ final class Traffic {
                 && !simulation.isCalm()) {
             fields = ofAnyVisitor(fields);
         }
+        if (simulation.origin().hasGuestPages()) {
+            // Only a browser can confirm such a page.
+            fields = fields.toBuilder().add("User-Agent", "Mozilla/5.0").build();
+        }
         boolean isFilm = simulation.origin().isFilm(key);
         boolean isRange = isFilm && !simulation.isCalm() && random.chance(600);
         int first = isRange ? Film.FRAME_BYTES * random.nextInt(Film.FRAMES) : 0;

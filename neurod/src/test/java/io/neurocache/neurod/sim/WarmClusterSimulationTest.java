@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +50,7 @@ class WarmClusterSimulationTest {
             IntStream.range(0, 12).mapToObj(page -> "/page/" + page).toList();
 
     /** The time in which one node could refresh most of the pages, with a rest after each. */
-    private static final int WARMING_SECONDS = 180;
+    private static final int WARMING_SECONDS = 360;
 
     @TempDir Path folder;
 
@@ -70,12 +71,7 @@ class WarmClusterSimulationTest {
                     assertThatAnEditIsWarmed();
                     crash(1);
                     restart(2);
-                    // A restarted node can compare a refresh only with the stored copy, and rejects
-                    // it if
-                    // that copy has left the memory, as it does at random in some runs.
-                    if (!nodes.plan().hasColdPages()) {
-                        assertThatAnEditIsWarmed();
-                    }
+                    assertThatAnEditIsWarmed();
                     assertThat(
                                     nodes.refreshes().stream()
                                             .collect(
@@ -91,8 +87,10 @@ class WarmClusterSimulationTest {
         int earlier = nodes.refreshes().size();
         edit(3);
         cluster.runFor(WARMING_SECONDS);
+        // A second render has to confirm each page that has changed.
         assertThat(nodes.refreshes().stream().skip(earlier).map(Refresh::target))
-                .containsExactlyInAnyOrderElementsOf(PAGES);
+                .containsExactlyInAnyOrderElementsOf(
+                        PAGES.stream().flatMap(page -> Stream.of(page, page)).toList());
         for (int id : IDS) {
             assertThat(visitAll(id))
                     .allSatisfy(view -> {
@@ -241,7 +239,15 @@ class WarmClusterSimulationTest {
 
     /** Lets a new visitor request all pages at once. */
     private List<View> visitAll(int node) {
-        return send(node, "GET", PAGES, Fields.of("X-Forwarded-For", "198.51.100." + ++lastClient));
+        Fields browser =
+                Fields.of(
+                        "User-Agent",
+                        "Mozilla/5.0",
+                        "Accept-Language",
+                        "en",
+                        "X-Forwarded-For",
+                        "198.51.100." + ++lastClient);
+        return send(node, "GET", PAGES, browser);
     }
 
     private List<View> send(int node, String method, List<String> paths, Fields fields) {
