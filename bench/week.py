@@ -118,7 +118,8 @@ class WordPressHandler(http.server.BaseHTTPRequestHandler):
             self.respond(200, {"Content-Type": "image/png", "Last-Modified": "Fri, 01 Jan 2016 00:00:00 GMT"}, "file")
         elif access_log.is_page(self.path):
             # The number is in a header, because it would otherwise make every render of a page look like a change.
-            headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders")}
+            headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders"),
+                       "Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
             self.server.render_times[cache_key(self.path)] = self.server.clock.seconds()
             text = f"Edition {content.edition}, version {content.version(self.path)}"
             page = f"<html><head></head><body><h1>{html.escape(path)}</h1><p>{text}</p>{FILLER}</body></html>"
@@ -266,10 +267,7 @@ class Varnish(Peer):
 
 
 class NeuroCache(Cache):
-    def start(self, cleanup, clock, neurod, settings, model="shipped", has_marks=True):
-        # A page without this mark is stored only once a browser has confirmed it.
-        if has_marks:
-            self.origin.page_headers = {"Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
+    def start(self, cleanup, clock, neurod, settings, model="shipped"):
         site = {"origin": f"http://127.0.0.1:{self.origin.server_port}", "http": "serve"} | settings
         probe = {"origin": f"http://127.0.0.1:{WordPress(Content(), clock).server_port}", "http": "serve",
                  "preset": "none", "default-ttl": "365d", "max-ttl": "365d", "prefetch": "off"}
@@ -459,14 +457,12 @@ def rows(options):
         "purges, refreshes and a warmer with the node's renders": refreshed | same_renders | {"warm_pages": 300},
     }
     wordpress, generic = {"preset": "wordpress"}, {"preset": "generic"}
-    warm = generic | {"stale-while-revalidate": "9h", "prefetch": "warm"}
     nodes = {
         "NeuroCache without prefetching": {"settings": wordpress | {"prefetch": "off"}},
         "NeuroCache with counting in place of GPT-2": {"settings": wordpress, "model": "rate"},
         DEFAULT_NODE: {"settings": wordpress},
         "NeuroCache, generic preset": {"settings": generic},
-        "NeuroCache, generic preset kept warm": {"settings": warm},
-        "NeuroCache, generic preset kept warm, without marks": {"settings": warm, "has_marks": False},
+        "NeuroCache, generic preset kept warm": {"settings": generic | {"stale-while-revalidate": "9h", "prefetch": "warm"}},
     }
     table = {f"{program}, {name}": (kind, settings)
              for name, settings in peers.items() for program, kind in (("nginx", Nginx), ("Varnish", Varnish))}
