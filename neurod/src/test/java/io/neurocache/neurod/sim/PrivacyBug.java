@@ -140,9 +140,11 @@ enum PrivacyBug implements SimulatedBug {
     SCRIPT_CONFIRMS_A_PAGE(
             Site.GENERIC,
             94,
-            "edge/cache/inspection/Inspection.java",
-            "isWhole && [Browsers.haveSent(sent)]",
-            "true"),
+            new Place(
+                    "edge/cache/inspection/Inspection.java",
+                    "isWhole && [Browsers.haveSent(sent)]",
+                    "true"),
+            new Place("edge/cache/inspection/Proof.java", "[same.isReaders()]", "true")),
     FORM_LOSES_ITS_COOKIE(
             Site.GENERIC,
             210,
@@ -151,7 +153,7 @@ enum PrivacyBug implements SimulatedBug {
             "true"),
     REFERRAL_LOSES_ITS_COOKIE(
             Site.GENERIC,
-            94,
+            155,
             "edge/cache/inspection/Proof.java",
             "[answer.sharesCookieWith(history.lastRender(key))]",
             "false"),
@@ -174,13 +176,13 @@ enum PrivacyBug implements SimulatedBug {
             "false"),
     IMAGE_IS_KNOWN_BY_ITS_TYPE(
             Site.GENERIC,
-            155,
+            210,
             "edge/cache/inspection/BodyReader.java",
             "long whole = [hash] +",
             "0"),
     HOTLINK_CONFIRMS_FOR_OWN_PAGES(
             Site.GENERIC,
-            94,
+            210,
             "edge/cache/request/CacheRequest.java",
             "[stored.terms().isForeign()] && Browsers",
             "false"),
@@ -194,7 +196,7 @@ enum PrivacyBug implements SimulatedBug {
     // The second render on a site that is kept warm
     WARM_PAGE_NEEDS_NO_TITLE(
             Site.WARM,
-            155,
+            241,
             "edge/cache/inspection/Proof.java",
             "[stored.title() == page.title()]",
             "true"),
