@@ -1,5 +1,7 @@
 package io.neurocache.edge.cache.inspection;
 
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Field;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.neurocache.base.Sha256;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>A value that the response also sets in a cookie is the guest's session, so it always counts,
- * unless that cookie is a CSRF token. The text ends with the headers that carry a session or a
+ * unless that cookie is a CSRF token. The text ends with the headers that may carry a session or a
  * token, because the readers of a copy would share or lack those too.
  *
  * <p>Instances are immutable. Creating one takes time in proportion to the length of the page.
@@ -72,6 +74,11 @@ public final class PageText {
 
     private static final Pattern CSRF_NAME = Pattern.compile("(?i)[cx]srf");
     private static final Pattern SECRET_NAME = Pattern.compile("(?i)[cx]srf|sess|token");
+    private static final Pattern SINGLE_VALUE = Pattern.compile("[\\w+/=.%-]++");
+
+    /** These identify a response or a hop, like the headers that are harmless in a request. */
+    private static final List<String> RESPONSE_IDS =
+            List.of("ETag", "CF-Ray", "Rndr-Id", "X-Amz-Id-2", "X-Served-By");
 
     private final List<String> sessions;
 
@@ -108,9 +115,7 @@ public final class PageText {
     private String secrets(Fields response) {
         var lines = new StringBuilder();
         response.forEach((name, value) -> {
-            if (!name.equalsIgnoreCase("Set-Cookie")
-                    && (SECRET_NAME.matcher(name).find()
-                            || sessions.stream().anyMatch(value::contains))) {
+            if (!name.equalsIgnoreCase("Set-Cookie") && mayCarrySession(name, value)) {
                 lines.append('\n').append(name).append(": ").append(value);
             }
         });
@@ -118,6 +123,14 @@ public final class PageText {
                 .filter(pair -> CSRF_NAME.matcher(Cookies.name(pair)).find())
                 .forEach(pair -> lines.append('\n').append(pair));
         return lines.toString();
+    }
+
+    private boolean mayCarrySession(String name, String value) {
+        return SECRET_NAME.matcher(name).find()
+                || sessions.stream().anyMatch(value::contains)
+                || (SINGLE_VALUE.matcher(value).matches()
+                        && !Tokens.isAmong(name, RESPONSE_IDS)
+                        && Credentials.isCredential(new Field(name, value)));
     }
 
     private static List<String> nonces(String html, Fields response) {

@@ -92,6 +92,12 @@ class PageTextTest {
                     false | <p>'nonce-@'       | A: b
                     false | Text               | Set-Cookie: XSRF-TOKEN=@
                     false | Text               | X-CSRF-Token: @
+                    false | Text               | X-Basket: 7f3a9c1e5b2d@
+                    false | Text               | X-Customer: @
+                    true  | Text               | X-Request-Id: 7f3a9c1e5b2d@
+                    true  | Text               | CF-Ray: 7f3a9c1e5b2d@-FRA
+                    true  | Text               | ETag: W/"7f3a9c1e5b2d@"
+                    true  | Text               | Report-To: {"url":"/r?s=7f3a9c1e5b2d@"}
                     false | Text               | `Set-Cookie: id=@\nLink: </a;id=@>`
                     false | <script nonce="@"> | `Set-Cookie: id=@\nContent-Security-Policy: script-src 'nonce-@'`
                     """)
