@@ -30,15 +30,23 @@ final class FileWatch {
      */
     private static final int POLLS_PER_READ = 15;
 
+    /**
+     * The most polls for which a change is held back because a file is empty or keeps changing.
+     * That file may belong to another site.
+     */
+    private static final int MAX_CHANGING_POLLS = 15;
+
     // Sentinel values for files that have no checksum.
     private static final long EMPTY = -1;
     private static final long UNREADABLE = -2;
     private static final long UNKNOWN = -3;
+    private static final long FOLDER = -4;
 
     /** The checksum of each file, taken just before the file was last loaded. */
     private final Map<Path, Long> used = new HashMap<>();
 
     private Map<Path, Long> polled = Map.of();
+    private int changingPolls;
 
     /** The most recent reading of each file. */
     private final Map<Path, Reading> readings = new HashMap<>();
@@ -53,7 +61,7 @@ final class FileWatch {
         UNCHANGED,
         /**
          * A write to a file may still be in progress, because the file has changed since the last
-         * poll or is empty.
+         * poll or has become empty.
          */
         CHANGING,
         CHANGED
@@ -66,7 +74,7 @@ final class FileWatch {
     FileWatch(Collection<Path> files, Instant readAt) {
         watch(files);
         used.replaceAll((file, sum) ->
-                file.toFile().lastModified() > readAt.toEpochMilli() ? UNKNOWN : sum);
+                sum != FOLDER && file.toFile().lastModified() > readAt.toEpochMilli() ? UNKNOWN : sum);
     }
 
     /** Replaces the set of watched files. Call this method before reading any newly added file. */
@@ -82,23 +90,30 @@ final class FileWatch {
      */
     void accept() {
         readings.clear();
+        changingPolls = 0;
         used.replaceAll((file, _) -> checksum(file));
     }
 
     /**
-     * Checks the files for changes. A change is reported as {@code CHANGED} only after two
-     * consecutive polls have seen the same contents.
+     * Checks the files for changes. A change is reported as {@code CHANGED} once two consecutive
+     * polls have seen the same contents. A folder changes only by vanishing or appearing.
      */
     State poll() {
         Map<Path, Long> before = polled;
         polled = new HashMap<>(used);
         polled.replaceAll((file, _) -> currentChecksum(file));
         if (polled.equals(used)) {
+            changingPolls = 0;
             return State.UNCHANGED;
         }
-        return polled.equals(before) && !polled.containsValue(EMPTY)
-                ? State.CHANGED
-                : State.CHANGING;
+        boolean isStable =
+                polled.equals(before) && used.keySet().stream().noneMatch(this::hasBecomeEmpty);
+        return isStable || ++changingPolls > MAX_CHANGING_POLLS ? State.CHANGED : State.CHANGING;
+    }
+
+    private boolean hasBecomeEmpty(Path file) {
+        return polled.getOrDefault(file, UNKNOWN) == EMPTY
+                && used.getOrDefault(file, UNKNOWN) != EMPTY;
     }
 
     private long currentChecksum(Path file) {
@@ -131,6 +146,9 @@ final class FileWatch {
     }
 
     private static long checksum(Path file) {
+        if (Files.isDirectory(file) && Files.isReadable(file)) {
+            return FOLDER;
+        }
         if (!Files.isRegularFile(file)) {
             return UNREADABLE; // Reading from a pipe would block.
         }

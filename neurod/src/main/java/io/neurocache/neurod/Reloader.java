@@ -270,7 +270,7 @@ final class Reloader {
     private void useShared() throws InterruptedException {
         String problem;
         try {
-            Origins next = settings.parseClusterOrigins(shared.text());
+            Origins next = settings.parseClusterOrigins(shared.text(), origins);
             copyCertificates(next);
             if (isCopyChanged()) {
                 LOG.warn(
@@ -401,14 +401,9 @@ final class Reloader {
     }
 
     private Origins readOrigins() throws ConfigException {
-        if (!hasOwnFile()) {
-            return shared.number() > 0
-                    ? settings.parseClusterOrigins(shared.text())
-                    : settings.readOrigins();
-        }
-        Origins next = settings.readOrigins();
-        next.checkAgainst(origins);
-        return next;
+        return !hasOwnFile() && shared.number() > 0
+                ? settings.parseClusterOrigins(shared.text(), origins)
+                : settings.readOrigins(origins);
     }
 
     /**

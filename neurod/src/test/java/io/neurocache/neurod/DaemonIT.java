@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.common.config.Origins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -946,7 +947,7 @@ final class DaemonIT {
                                 settings()
                                         .parseClusterOrigins(
                                                 "sites: [{ hosts: a.example, origin: http://a,"
-                                                        + " cert: tls/a.pem }]"));
+                                                        + " cert: tls/a.pem }]", Origins.NONE));
         assertThat(e.errors().getFirst())
                 .as(e::getMessage)
                 .contains("must be an absolute path, such as /etc/neurocache");

@@ -10,6 +10,7 @@ import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol.AddressFamily;
 import io.netty.util.AttributeKey;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -43,7 +44,7 @@ final class ProxyProtocol extends SimpleChannelInboundHandler<HAProxyMessage> {
     static boolean addTo(ChannelPipeline pipeline, List<AddressRange> proxies) {
         boolean isProxy =
                 pipeline.channel().remoteAddress() instanceof InetSocketAddress remote
-                        && AddressRange.anyContains(proxies, remote.getAddress());
+                        && Addresses.anyContains(proxies, remote.getAddress());
         if (isProxy) {
             pipeline.addLast(new HAProxyMessageDecoder(MAX_OPTIONS_BYTES), new ProxyProtocol());
         }

@@ -257,6 +257,11 @@ public record Io(
         return new EdgeClient(local, settings);
     }
 
+    /** Returns whether {@link #confirm} would ask its question. */
+    public boolean mayAsk() {
+        return terminals.in() && !settings.options.isConfirmed;
+    }
+
     /**
      * Asks the user to confirm a destructive command, unless {@code --yes} was given.
      *

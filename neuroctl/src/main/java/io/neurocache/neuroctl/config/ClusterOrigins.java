@@ -47,7 +47,8 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         if (!checked.file().isEmpty() && checked.refusal().isEmpty()) {
             confirmActive(checked.file());
         } else {
-            activate(edited.text(), edited, checked);
+            show(checked);
+            activate(edited.text(), edited);
         }
     }
 
@@ -81,12 +82,13 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         AdminReply.ConfigChecked checked = check(text, current);
         if (isDryRun) {
             showChanges(checked);
+            showDropped(checked);
             if (!checked.refusal().isEmpty()) {
                 io.info(checked.refusal());
             }
             io.info("the file is valid; nothing was changed");
         } else {
-            activate(text, current, checked);
+            replace(text, current, checked);
         }
     }
 
@@ -94,7 +96,37 @@ record ClusterOrigins(EdgeClient edge, Io io) {
     void rollBack(String number) throws IOException {
         Version current = get("");
         Version earlier = get(number);
-        activate(earlier.text(), current, check(earlier.text(), current));
+        replace(earlier.text(), current, check(earlier.text(), current));
+    }
+
+    /**
+     * Activates a whole file. Its author may not know of an access rule that was added meanwhile,
+     * so someone at a terminal is asked before that rule is dropped.
+     */
+    private void replace(String text, Version base, AdminReply.ConfigChecked checked)
+            throws IOException {
+        show(checked);
+        if (checked.droppedAccess().isEmpty() || !io.mayAsk()) {
+            showDropped(checked);
+        } else {
+            io.confirm(
+                    "the change would drop " + String.join(", ", checked.droppedAccess()));
+        }
+        activate(text, base);
+    }
+
+    private void showDropped(AdminReply.ConfigChecked checked) throws IOException {
+        for (String rule : checked.droppedAccess()) {
+            io.info("warning: this drops the access rule " + rule);
+        }
+    }
+
+    /** Prints the changes, or fails if they cannot be made through the API. */
+    private void show(AdminReply.ConfigChecked checked) throws IOException {
+        if (!checked.refusal().isEmpty()) {
+            throw offerPatch(checked);
+        }
+        showChanges(checked);
     }
 
     private AdminReply.ConfigChecked check(String text, Version base) throws IOException {
@@ -133,12 +165,7 @@ record ClusterOrigins(EdgeClient edge, Io io) {
      * Replaces {@code base} with the new text on all nodes and prints each node's result. The
      * command fails if any node cannot use the new version.
      */
-    private void activate(String text, Version base, AdminReply.ConfigChecked checked)
-            throws IOException {
-        if (!checked.refusal().isEmpty()) {
-            throw offerPatch(checked);
-        }
-        showChanges(checked);
+    private void activate(String text, Version base) throws IOException {
         AdminReply.ConfigApplied applied =
                 AdminJson.read(put(text, base, ""), AdminReply.ConfigApplied.class);
         boolean isActive = applied.nodes().stream().allMatch(node -> node.problem().isEmpty());

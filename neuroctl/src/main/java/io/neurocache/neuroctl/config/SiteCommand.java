@@ -129,11 +129,11 @@ public sealed interface SiteCommand extends Action.OnEdge {
     @Command(
             name = "site set",
             header = "Change a site's settings on all nodes. Use \"config rollback\" to undo.",
-            customSynopsis = "[NAME] [SETTING...] [--unset KEY]... [--path PATTERN]...",
+            customSynopsis = "[NAME | --all] [SETTING...] [--unset KEY]... [--path PATTERN]...",
             footer = {
                 "neuroctl site set preset=generic",
                 "neuroctl site set example.com ttl=1h --path '/img/**'",
-                "neuroctl site set example.com deny+=203.0.113.7",
+                "neuroctl site set --all deny+=203.0.113.7",
                 "neuroctl site set --unset preset"
             })
     @Action.Timeout("30s")
@@ -145,6 +145,9 @@ public sealed interface SiteCommand extends Action.OnEdge {
                         "Use KEY=VALUE to replace a value or a whole list, or KEY+=VALUE to append"
                             + " to a list. If there are several sites, put the host name first.")
         List<String> arguments = new ArrayList<>();
+
+        @Option(names = "--all", description = "Change the defaults of all sites.")
+        boolean isAll;
 
         @Option(names = "--unset", paramLabel = "KEY", description = "Remove this setting.")
         List<String> removed = new ArrayList<>();
@@ -164,6 +167,9 @@ public sealed interface SiteCommand extends Action.OnEdge {
                 throw CommandException.usage("a setting must not be empty");
             }
             boolean isNamed = !arguments.isEmpty() && !arguments.getFirst().contains("=");
+            if (isAll && isNamed) {
+                throw CommandException.usage("site set accepts either NAME or --all, but not both");
+            }
             String name = isNamed ? arguments.getFirst() : "";
             List<String> settings = arguments.subList(isNamed ? 1 : 0, arguments.size());
             if (settings.isEmpty() && removed.isEmpty()) {
@@ -173,7 +179,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
             String set = String.join("\n", settings);
             String unset = String.join("\n", removed);
             new ClusterOrigins(io.edgeForWrites(), io)
-                    .edit("site", name, "path", path, "set", set, "unset", unset);
+                    .edit(isAll ? "defaults" : "site", isAll ? "true" : name, "path", path, "set", set, "unset", unset);
         }
     }
 

@@ -34,6 +34,7 @@ record CurrentProblems(Health health) {
                     "rule-cannot-match",
                     "restart-needed",
                     "certificate-unusable",
+                    "file-unusable",
                     "backup-failed",
                     "access-log-dropping",
                     "disk-failed",

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.neurod.common.config.DroppedAccess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Sha256;
@@ -164,7 +165,7 @@ record ConfigApi(
      */
     private void show(Exchange exchange, Query query)
             throws RequestException, IOException, InterruptedException {
-        boolean isEdit = Stream.of("add", "site", "remove").anyMatch(query.values()::containsKey);
+        boolean isEdit = Stream.of("add", "site", "defaults", "remove").anyMatch(query.values()::containsKey);
         String number = isEdit ? "" : query.text("version");
         Version found =
                 number.isEmpty()
@@ -199,12 +200,14 @@ record ConfigApi(
         // The listeners come first, because they decide whether a new site redirects to HTTPS.
         SiteEditor current = new SiteEditor(text);
         SiteEditor file = email.isEmpty() ? current : current.withHttps(query.text("site"));
-        if (query.values().containsKey("site")) {
+        if (query.values().containsKey("site") || query.values().containsKey("defaults")) {
+            String host =
+                    query.values().containsKey("site") ? query.text("site") : SiteEditor.ALL_SITES;
             List<String> paths = query.text("path").lines().toList();
             for (String key : query.text("unset").lines().toList()) {
-                file = file.unset(query.text("site"), paths, key);
+                file = file.unset(host, paths, key);
             }
-            file = file.setAll(query.text("site"), paths, query.text("set").lines().toList());
+            file = file.setAll(host, paths, query.text("set").lines().toList());
         } else if (query.values().containsKey("add")) {
             String host = query.text("add");
             file =
@@ -296,21 +299,22 @@ record ConfigApi(
                         ? ""
                         : LineDiff.patch(
                                 String.valueOf(Path.of(file).getFileName()), current, text);
+        Origins old = file.isEmpty() ? parse(current) : Origins.NONE;
+        Origins next = file.isEmpty() ? parse(text) : Origins.NONE;
         return new AdminReply.ConfigChecked(
                 LineDiff.between(current, text),
                 refusal(text),
                 file,
                 patch,
-                file.isEmpty() ? warnings(current, text) : List.of());
+                warnings(old, next),
+                DroppedAccess.between(old, next));
     }
 
     /**
      * Warns of new origins that this node cannot connect to, of new rules that are probably
      * mistakes, of a file that replaces all sites, and of local sites that become public.
      */
-    private List<String> warnings(String current, String text) throws InterruptedException {
-        Origins old = parse(current);
-        Origins next = parse(text);
+    private List<String> warnings(Origins old, Origins next) throws InterruptedException {
         Routes before = old.routes();
         Routes after = next.routes();
         List<OriginAddress> added = new ArrayList<>(originsIn(after));
@@ -361,7 +365,7 @@ record ConfigApi(
 
     private Origins parse(String text) {
         try {
-            return settings.parseClusterOrigins(text);
+            return settings.parseClusterOrigins(text, Origins.NONE);
         } catch (ConfigException _) {
             // The current configuration may be unusable, in which case all origins count as new.
             return Origins.NONE;

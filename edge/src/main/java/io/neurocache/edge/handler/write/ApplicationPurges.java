@@ -12,6 +12,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.PurgeDialects.Role;
 import io.neurocache.edge.model.config.Route;
@@ -124,7 +125,7 @@ public final class ApplicationPurges {
                 && request.method().equals("GET")
                 && route.isCached()
                 && (TABLE.ofRequestLine(request) != null || isRefresh(request))
-                && AddressRange.anyContains(permitted, exchange.visitor().address())
+                && Addresses.anyContains(permitted, exchange.visitor().address())
                 && !request.fields().contains(PeerRequestInfo.NAME)
                 && !request.authority().isEmpty()
                 && !request.authority().startsWith("*")

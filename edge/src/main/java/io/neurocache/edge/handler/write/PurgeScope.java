@@ -7,6 +7,7 @@ import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.PurgeDialects.Role;
@@ -276,7 +277,7 @@ final class PurgeScope {
     }
 
     private boolean listsClient(@Nullable Route route) {
-        return route != null && AddressRange.anyContains(route.get(RouteKey.PURGE_FROM), client);
+        return route != null && Addresses.anyContains(route.get(RouteKey.PURGE_FROM), client);
     }
 
     private static boolean affectsPurge(String header) {

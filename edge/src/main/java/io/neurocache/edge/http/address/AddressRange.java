@@ -3,7 +3,6 @@ package io.neurocache.edge.http.address;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
 import java.net.InetAddress;
-import java.util.List;
 
 /**
  * An IP address range such as {@code 10.0.0.0/8}, or a single address.
@@ -11,7 +10,7 @@ import java.util.List;
  * @param first any address within the range
  * @param bits the prefix length, from 0 to 32 for IPv4 or from 0 to 128 for IPv6
  */
-public record AddressRange(InetAddress first, int bits) {
+public record AddressRange(InetAddress first, int bits) implements Addresses {
     public AddressRange {
         int length = first.getAddress().length * Byte.SIZE;
         Check.argument(
@@ -40,10 +39,7 @@ public record AddressRange(InetAddress first, int bits) {
         return new AddressRange(first, Integer.parseInt(bits));
     }
 
-    /**
-     * Returns whether this range contains the address. An IPv4 range never contains an IPv6
-     * address, and vice versa.
-     */
+    @Override
     public boolean contains(InetAddress address) {
         byte[] mine = first.getAddress();
         byte[] other = address.getAddress();
@@ -58,19 +54,6 @@ public record AddressRange(InetAddress first, int bits) {
             }
         }
         return true;
-    }
-
-    /**
-     * Returns whether any of the ranges contains the address. The loop uses an index to avoid
-     * allocating an iterator.
-     */
-    public static boolean anyContains(List<AddressRange> ranges, InetAddress address) {
-        for (int index = 0; index < ranges.size(); index++) {
-            if (ranges.get(index).contains(address)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override

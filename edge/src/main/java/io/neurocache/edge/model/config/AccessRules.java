@@ -2,7 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
  * @param services the authorization services, each of which must approve the request
  */
 public record AccessRules(
-        List<List<AddressRange>> allow,
-        List<List<AddressRange>> deny,
+        List<List<Addresses>> allow,
+        List<List<Addresses>> deny,
         List<Map<String, String>> users,
         List<RateLimit> rateLimits,
         List<SignedUrls> signatures,
@@ -133,12 +133,12 @@ public record AccessRules(
     /** Returns whether an address is on every allowlist and is not on any denylist. */
     public boolean permits(InetAddress address) {
         for (int index = 0; index < allow.size(); index++) {
-            if (!AddressRange.anyContains(allow.get(index), address)) {
+            if (!Addresses.anyContains(allow.get(index), address)) {
                 return false;
             }
         }
         for (int index = 0; index < deny.size(); index++) {
-            if (AddressRange.anyContains(deny.get(index), address)) {
+            if (Addresses.anyContains(deny.get(index), address)) {
                 return false;
             }
         }

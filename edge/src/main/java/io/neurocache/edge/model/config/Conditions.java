@@ -5,6 +5,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import java.net.InetAddress;
@@ -160,7 +161,7 @@ public record Conditions(String host, List<Condition> list) {
     private record Clients(List<AddressRange> ranges) implements Condition {
         @Override
         public Match match(RequestHead request, @Nullable InetAddress client) {
-            return client != null && AddressRange.anyContains(ranges, client)
+            return client != null && Addresses.anyContains(ranges, client)
                     ? Match.CERTAIN
                     : Match.NONE;
         }

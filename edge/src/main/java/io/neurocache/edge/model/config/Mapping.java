@@ -1,5 +1,7 @@
 package io.neurocache.edge.model.config;
 
+import java.util.Optional;
+import io.neurocache.edge.http.address.AddressFile;
 import io.neurocache.edge.http.address.OriginAddress;
 import java.util.Collection;
 import java.util.List;
@@ -77,11 +79,20 @@ public interface Mapping {
     }
 
     /**
-     * Loads a custom error page from the file with the given name.
+     * Loads a custom error page from the file with the given name, or returns empty if the built-in
+     * page has to take its place.
      *
-     * @throws IllegalArgumentException if the file is unreadable, too large, or not an HTML file
+     * @throws IllegalArgumentException if the name is not that of a permitted HTML file
      */
-    ErrorPage errorPage(String name);
+    Optional<ErrorPage> errorPage(String name);
+
+    /**
+     * Loads the addresses in the file that an entry of the given key names. If the file cannot be
+     * used, the result is empty, and the site refuses all requests.
+     *
+     * @throws IllegalArgumentException if the name is not that of a permitted file
+     */
+    AddressFile addressFile(String key, String name);
 
     /** Reads a list of origins, in which {@code s3://bucket} stands for that bucket's URL. */
     List<OriginAddress> origins(String key);

@@ -1,5 +1,8 @@
 package io.neurocache.edge.model.config;
 
+import java.util.Optional;
+import io.neurocache.edge.http.address.Addresses;
+import io.neurocache.edge.http.address.Directory;
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Tokens;
@@ -163,11 +166,11 @@ public final class RouteKey<T> {
                     .shownAs(PriceSetting::describe)
                     .scope(Scope.BESIDE_ORIGIN);
 
-    public static final RouteKey<List<AddressRange>> ALLOW =
-            list("allow", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
+    public static final RouteKey<List<Addresses>> ALLOW =
+            of("allow", RouteKey::addresses).addingUp(Match.POSSIBLE);
 
-    public static final RouteKey<List<AddressRange>> DENY =
-            list("deny", 1000, AddressRange::parse).addingUp(Match.POSSIBLE);
+    public static final RouteKey<List<Addresses>> DENY =
+            of("deny", RouteKey::addresses).addingUp(Match.POSSIBLE);
 
     public static final RouteKey<RateLimit> RATE_LIMIT =
             string("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
@@ -599,6 +602,16 @@ public final class RouteKey<T> {
         return of(name, (from, key) -> from.list(key, max, parser, flaws));
     }
 
+    private static List<Addresses> addresses(Mapping from, String key) {
+        return from.list(
+                key,
+                1000,
+                text ->
+                        Directory.isPath(text)
+                                ? from.addressFile(key, text)
+                                : AddressRange.parse(text));
+    }
+
     private static Map<String, String> users(Mapping from, String key) {
         return entries(from, key, 1000, (_, hash) -> AccessRules.passwordHash(hash));
     }
@@ -617,20 +630,21 @@ public final class RouteKey<T> {
         return Collections.unmodifiableMap(entries);
     }
 
-    private static @Nullable Map<String, ErrorPage> errorPages(Mapping from, String key) {
-        if (!from.isMapping(key)) {
-            return from.string(key, file -> Map.of("5xx", from.errorPage(file)));
-        }
-        return entries(
-                from,
-                key,
-                20,
-                (status, file) -> {
-                    Check.argument(
-                            status.matches("[45](xx|\\d\\d)"),
-                            "the key must be an error status, such as 404 or 5xx");
-                    return from.errorPage(file);
-                });
+    private static Map<String, ErrorPage> errorPages(Mapping from, String key) {
+        Map<String, Optional<ErrorPage>> named =
+                from.isMapping(key)
+                        ? entries(from, key, 20, (status, file) -> errorPage(from, status, file))
+                        : from.string(key, file -> Map.of("5xx", from.errorPage(file)), Map.of());
+        Map<String, ErrorPage> usable = new LinkedHashMap<>();
+        named.forEach((status, page) -> page.ifPresent(found -> usable.put(status, found)));
+        return Collections.unmodifiableMap(usable);
+    }
+
+    private static Optional<ErrorPage> errorPage(Mapping from, String status, String file) {
+        Check.argument(
+                status.matches("[45](xx|\\d\\d)"),
+                "the key must be an error status, such as 404 or 5xx");
+        return from.errorPage(file);
     }
 
     private static Duration lifetime(String text) {

@@ -5,6 +5,7 @@ import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -287,7 +288,7 @@ public final class Routes {
 
     /** Returns whether an address belongs to a trusted proxy. */
     public boolean trusts(InetAddress address) {
-        return AddressRange.anyContains(trustedProxies, address);
+        return Addresses.anyContains(trustedProxies, address);
     }
 
     /**
@@ -428,7 +429,7 @@ public final class Routes {
         return all.stream()
                 .filter(each -> each.rule.has(RouteKey.ORIGIN))
                 .allMatch(each ->
-                        AddressRange.anyContains(each.route.get(RouteKey.PURGE_FROM), client));
+                        Addresses.anyContains(each.route.get(RouteKey.PURGE_FROM), client));
     }
 
     /**

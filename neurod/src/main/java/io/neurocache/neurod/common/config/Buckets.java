@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.RouteKey;
@@ -24,6 +25,7 @@ record Buckets(Map<String, String> environment) {
 
     private static final String SCHEME = "s3://";
     private static final String REGION = "s3-region";
+    private static final String DEFAULT_REGION = "us-east-1";
     private static final String CREDENTIALS = "s3-credentials";
     private static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
     private static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
@@ -62,7 +64,7 @@ record Buckets(Map<String, String> environment) {
     private String regionOrDefault(@Nullable String configured) {
         String region =
                 configured == null
-                        ? variable("AWS_REGION", variable("AWS_DEFAULT_REGION", "us-east-1"))
+                        ? variable("AWS_REGION", variable("AWS_DEFAULT_REGION", DEFAULT_REGION))
                         : configured;
         Check.argument(region.matches("[\\w-]+"), "the region must be a name such as eu-central-1");
         return region;
@@ -100,10 +102,11 @@ record Buckets(Map<String, String> environment) {
         }
         try {
             String region = regionOrDefault(region(mapping));
-            S3Access access =
+            Buckets keys =
                     mapping.has(CREDENTIALS)
-                            ? mapping.file(CREDENTIALS, file -> read(file, region))
-                            : access(region);
+                            ? mapping.file(CREDENTIALS, Purpose.CREDENTIALS, Buckets::read)
+                            : this;
+            S3Access access = keys == null ? null : keys.access(region);
             Check.argument(
                     hasS3Url || access == null || !access.isPublic(),
                     "s3-region requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the"
@@ -130,10 +133,7 @@ record Buckets(Map<String, String> environment) {
     }
 
     /** Reads the first profile of a file in the format of {@code ~/.aws/credentials}. */
-    private static S3Access read(Path file, String region) throws IOException {
-        if (!Files.isReadable(file)) {
-            throw new IOException("cannot read " + file);
-        }
+    private static Buckets read(Path file) throws IOException {
         Map<String, String> values = new HashMap<>();
         for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
             int equals = line.indexOf('=');
@@ -150,6 +150,13 @@ record Buckets(Map<String, String> environment) {
             throw new IOException(
                     file + " must contain aws_access_key_id and aws_secret_access_key");
         }
-        return new Buckets(values).access(region);
+        var keys = new Buckets(values);
+        try {
+            // The keys are valid in every region or in none.
+            keys.access(DEFAULT_REGION);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
+        return keys;
     }
 }

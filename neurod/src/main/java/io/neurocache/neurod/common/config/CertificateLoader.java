@@ -54,16 +54,12 @@ public final class CertificateLoader {
      *
      * @param own the source of the node's own certificate
      * @param used the certificates currently in use, or null at startup
-     * @throws IOException if the node's own certificate or a {@code client-ca} file cannot be read
+     * @throws IOException if the node's own certificate cannot be read
      */
     public ServerCertificates load(
             CertificateSource own, Origins sites, @Nullable ServerCertificates used)
             throws IOException {
-        return forSites(
-                own.load(authority, clock),
-                sites,
-                sites.clientAuthorities().map(PemFiles::readAuthorities).byHost(),
-                used);
+        return forSites(own.load(authority, clock), sites, used);
     }
 
     /**
@@ -77,17 +73,7 @@ public final class CertificateLoader {
         } catch (IOException e) {
             problems.add("the node keeps its old certificate: " + StartException.reason(e));
         }
-        Map<String, List<X509Certificate>> authorities =
-                new HashMap<>(used.clientAuthorities().byHost());
-        for (Map.Entry<String, Path> each : sites.clientAuthorities().byHost().entrySet()) {
-            try {
-                authorities.put(each.getKey(), PemFiles.readAuthorities(each.getValue()));
-            } catch (IOException e) {
-                problems.add(
-                        each.getKey() + " keeps its old client-ca: " + StartException.reason(e));
-            }
-        }
-        return forSites(ofNode, sites, authorities, used);
+        return forSites(ofNode, sites, used);
     }
 
     /** Returns an error message for each certificate that this loader has failed to load. */
@@ -98,7 +84,6 @@ public final class CertificateLoader {
     private ServerCertificates forSites(
             ServerCertificate own,
             Origins sites,
-            Map<String, List<X509Certificate>> authorities,
             @Nullable ServerCertificates used) {
         if (sites.routes().sites().hosts().isEmpty()) {
             return ServerCertificates.of(own);
@@ -107,7 +92,9 @@ public final class CertificateLoader {
         Map<String, ServerCertificate> byHost = new HashMap<>();
         Map<String, List<X509Certificate>> authoritiesByHost = new HashMap<>();
         for (String host : sites.routes().sites().hosts()) {
-            authoritiesByHost.put(host, authorities.getOrDefault(host, List.of()));
+            Path file = sites.clientAuthorities().byHost().get(host);
+            authoritiesByHost.put(
+                    host, file == null ? List.of() : sites.files().clientAuthorities(file));
             ServerCertificate certificate =
                     ofHost(host, sites, old == null ? null : old.byHost().get(host));
             if (certificate != null) {

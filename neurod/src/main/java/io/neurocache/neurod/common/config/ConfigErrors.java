@@ -18,30 +18,40 @@ final class ConfigErrors {
 
     static final int MAX_SHOWN_CHARS = 128;
 
+    /** The files that the configuration names. */
+    final SiteFiles files;
+
     private final List<String> found = new ArrayList<>();
     private final Set<RuleFlaw> flaws = new LinkedHashSet<>();
     private final boolean isForUse;
     private int unlisted;
 
-    /**
-     * Creates a collector for validating a configuration before it is used. Problems with site
-     * certificates count as errors.
-     */
+    /** Creates a collector for validating a configuration, including its sites' certificates. */
     ConfigErrors() {
-        this(false);
+        this(SiteFiles.NONE);
     }
 
-    private ConfigErrors(boolean isForUse) {
+    /** Works like {@link #ConfigErrors()} for a configuration that may keep the given files. */
+    ConfigErrors(SiteFiles active) {
+        this(active, false);
+    }
+
+    private ConfigErrors(SiteFiles active, boolean isForUse) {
+        this.files = new SiteFiles(active);
         this.isForUse = isForUse;
     }
 
     /**
-     * Returns a collector for only those errors that prevent a node from using a configuration. An
-     * unusable site certificate does not count, because {@link CertificateLoader} reports it and
-     * the other sites keep working.
+     * Returns a collector for only those errors that prevent a node from using a configuration.
+     * Site certificates are not read, because {@link CertificateLoader} does that afterward.
      */
     static ConfigErrors forUse() {
-        return new ConfigErrors(true);
+        return forUse(SiteFiles.NONE);
+    }
+
+    /** Works like {@link #forUse()} for a configuration that may keep the given files. */
+    static ConfigErrors forUse(SiteFiles active) {
+        return new ConfigErrors(active, true);
     }
 
     boolean isForUse() {
@@ -86,6 +96,11 @@ final class ConfigErrors {
         RuleFlaw.added(existing, flaws).stream()
                 .filter(RuleFlaw::isError)
                 .forEach(flaw -> add(flaw.position(), flaw.message()));
+    }
+
+    /** Adds an error for each unusable file that the replaced configuration does not name. */
+    void rejectFiles(SiteFiles next, SiteFiles replaced) {
+        next.introducedSince(replaced).forEach(file -> add(file.position(), file.reason()));
     }
 
     void rename(String file, String shown) {

@@ -1,13 +1,16 @@
 package io.neurocache.neurod.common.config;
 
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.model.config.DirectorySettings;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -22,36 +25,52 @@ final class Directories {
 
     /** Adds an error for each directory from which visitors could download the node's secrets. */
     static void checkSecrets(Settings settings, Origins origins, ConfigErrors errors) {
-        for (Routes.Listed listed : origins.routes().all()) {
-            Directory directory = listed.rule().directory();
-            if (directory == null) {
-                continue;
+        Set<Path> folders = origins.files().usableFolders();
+        if (folders.isEmpty()) {
+            return;
+        }
+        try {
+            Map<Path, Path> byTarget = new HashMap<>();
+            for (Path folder : folders) {
+                byTarget.put(SharedFiles.real(folder), folder);
             }
-            Path root = SharedFiles.real(Path.of(directory.path()));
-            for (Path secret : secrets(settings, origins)) {
-                if (exposes(root, SharedFiles.real(secret.toAbsolutePath().normalize()))) {
-                    errors.add(
-                            "origin " + ConfigErrors.quoted(directory.path()),
-                            "visitors could download "
-                                    + secret
-                                    + "; serve a directory that contains only public files");
-                }
+            for (Path secret : new TreeSet<>(settings.secrets(origins))) {
+                checkSecret(secret, byTarget, errors);
+            }
+        } catch (IOException e) {
+            errors.add("origin", StartException.reason(e));
+        }
+    }
+
+    private static void checkSecret(Path secret, Map<Path, Path> folders, ConfigErrors errors)
+            throws IOException {
+        Path target = SharedFiles.real(secret.toAbsolutePath().normalize());
+        for (Path root = target; root != null; root = root.getParent()) {
+            Path folder = folders.get(root);
+            if (folder != null && !Directory.isHidden(root.relativize(target).toString())) {
+                errors.add(
+                        "origin " + ConfigErrors.quoted(folder.toString()),
+                        "visitors could download "
+                                + secret
+                                + "; serve a directory that contains only public files");
             }
         }
     }
 
-    private static List<Path> secrets(Settings settings, Origins origins) {
-        List<Path> secrets = new ArrayList<>(List.of(settings.dataDirectory()));
-        // The only watched files that are meant for visitors are the error pages.
-        settings.files(origins).stream()
-                .filter(file -> !file.toString().matches(".*\\.html?"))
-                .sorted()
-                .forEach(secrets::add);
-        return secrets;
-    }
-
-    private static boolean exposes(Path root, Path secret) {
-        return secret.startsWith(root) && !Directory.isHidden(root.relativize(secret).toString());
+    /**
+     * Checks that a directory can be served, and returns it.
+     *
+     * @throws IOException if it is missing or unreadable, or if a link leads out of its bounds
+     */
+    static Directory check(Directory directory) throws IOException {
+        Path root = Path.of(directory.path());
+        if (directory.isConfined()) {
+            new SharedFiles(directory.bounds().stream().map(Path::of).toList()).checkLinks(root);
+        }
+        if (!Files.isDirectory(root) || !Files.isReadable(root)) {
+            throw new IOException(root + " is not a directory that this node can read");
+        }
+        return directory;
     }
 
     /**
@@ -90,21 +109,16 @@ final class Directories {
                                 .formatted(String.join(" and ", found), directory.path()));
     }
 
-    /**
-     * Returns a warning if a rule would find no files. This is not an error, because a deployment
-     * may create them later, and the node's other sites must keep working.
-     */
+    /** Returns a warning if a rule would find no files in its directory. */
     static Optional<String> warning(Rule rule) {
         Directory directory = rule.directory();
         if (directory == null) {
             return Optional.empty();
         }
         Path root = Path.of(directory.path());
-        if (!Files.isDirectory(root) || !Files.isReadable(root)) {
-            return Optional.of(root + " is not a directory that this node can read");
-        }
         Matcher folder = FOLDER.matcher(rule.pattern().pattern());
         if (rule.has(RouteKey.REWRITE)
+                || !Files.isDirectory(root)
                 || !folder.matches()
                 || Files.exists(root.resolve(folder.group(1)))) {
             return Optional.empty();

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param webhook the URL to which incidents are posted, or null if notifications are off
  * @param recognizable the hosts of the sites that leave the choice of a preset to the node
  * @param flaws the rules that cannot match, or that probably match something other than intended
+ * @param files the files and folders that the sites name
  * @param file the path of origins.yaml, or an empty string if no file is used
  * @param text the YAML from which this configuration was parsed. It may contain secrets.
  */
@@ -43,6 +44,7 @@ public record Origins(
         @Nullable URI webhook,
         Set<String> recognizable,
         List<RuleFlaw> flaws,
+        SiteFiles files,
         String file,
         String text) {
     /** A configuration without routes, in which the node serves only objects uploaded with PUT. */
@@ -56,6 +58,7 @@ public record Origins(
                     null,
                     Set.of(),
                     List.of(),
+                    SiteFiles.NONE,
                     "",
                     "");
 
@@ -106,6 +109,7 @@ public record Origins(
                 webhook,
                 recognizable,
                 flaws,
+                files,
                 file,
                 text);
     }
@@ -224,12 +228,13 @@ public record Origins(
     /**
      * Checks that this configuration may replace the active one.
      *
-     * @throws ConfigException if it adds a rule that cannot match
+     * @throws ConfigException if it adds a rule that cannot match or a file that cannot be used
      */
     public void checkAgainst(Origins active) throws ConfigException {
         var errors = new ConfigErrors();
         flaws.forEach(errors::add);
         errors.rejectFlaws(active.flaws);
+        errors.rejectFiles(files, active.files);
         errors.throwIfAny();
     }
 
@@ -248,9 +253,9 @@ public record Origins(
     }
 
     private String certificate(String host) {
-        CertificateSource.Files files = certificates.findNamed(host);
-        if (files != null) {
-            return files.certificate().toString();
+        CertificateSource.Files pair = certificates.findNamed(host);
+        if (pair != null) {
+            return pair.certificate().toString();
         }
         if (host.equals(HostMap.ANY)) {
             return "the node's certificate";

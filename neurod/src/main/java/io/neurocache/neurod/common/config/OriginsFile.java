@@ -38,6 +38,7 @@ public final class OriginsFile {
     private static final List<String> FILE_KEYS =
             List.of(
                     "sites",
+                    SiteDefaults.KEY,
                     "listen",
                     "origins",
                     "trusted-proxies",
@@ -116,17 +117,18 @@ public final class OriginsFile {
         if (Stream.of("sites", "origins", "private-uploads").noneMatch(mapping::has)) {
             mapping.addAtStart("missing key \"sites\"");
         }
-        SitesReader sites = new SitesReader();
+        SitesReader sites = new SitesReader(mapping);
         sites.read(mapping);
         HostMap<Site> byHost = new HostMap<>(sites.sites);
         List<Listener> listeners = ListenersReader.read(mapping);
         Acme acme = AcmeReader.read(mapping, sites, listeners);
         int before = errors.count();
         List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
+        sites.defaults.startSite("the list \"origins\"");
         List<Rule> routes =
                 RuleReader.list(mapping, "origins", keys, each -> route(each, sites.reader));
-        if (errors.count() == before) {
-            RuleReader.checkEffects(routes, mapping);
+        if (errors.count() == before && !routes.isEmpty()) {
+            sites.defaults.complete(routes, routes.size(), mapping);
         }
         if (byHost.hosts().contains(HostMap.ANY)) {
             routes.stream()
@@ -156,6 +158,7 @@ public final class OriginsFile {
                     mapping.string("notify", OriginsFile::webhook),
                     sites.recognizable,
                     errors.flaws(),
+                    errors.files,
                     file.toString(),
                     text);
         } catch (IllegalArgumentException e) {

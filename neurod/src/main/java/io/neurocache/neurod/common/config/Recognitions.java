@@ -61,12 +61,15 @@ public record Recognitions(String text) {
         List<Rule> own =
                 site.rules().stream().filter(rule -> !rule.source().isRecognized()).toList();
         List<Rule> rules = new ArrayList<>(own);
-        // The last rule holds the site's own settings.
+        // A later rule of this kind holds the defaults of all sites.
+        Rule settings = own.stream().filter(rule -> rule.source().isSite()).findFirst().orElseThrow();
+        int index = own.indexOf(settings);
         find(site)
                 .ifPresent(preset ->
                         rules.addAll(
+                                index,
                                 preset.around(
-                                        rules.removeLast(),
+                                        rules.remove(index),
                                         Rule.Source.recognized(preset.label()))));
         return new Site(site.hosts(), site.servesHttp(), site.needsClientCertificate(), rules);
     }

@@ -3,7 +3,6 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limits;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
 import io.neurocache.raft.auth.ClusterTls;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -138,7 +136,7 @@ public record Settings(
 
     /**
      * Returns whether this node has a copy of the cluster's origins.yaml that could not be loaded,
-     * for example because it refers to a missing file.
+     * for example because it uses a variable that is not set.
      */
     public boolean lacksClusterOrigins() {
         return origins.file().isEmpty() && usesClusterOrigins();
@@ -148,16 +146,17 @@ public record Settings(
      * Validates an origins.yaml that is meant for the whole cluster, including all local files that
      * it refers to.
      *
-     * @param replaced the text of the current configuration, whose rules may stay even if they
-     *     cannot match
+     * @param replaced the text of the current configuration, whose rules and files may stay even if
+     *     they cannot be used
      * @throws ConfigException if the text or any of those files is invalid
      */
     public void checkClusterOrigins(String text, String replaced) throws ConfigException {
-        var existing = new ConfigErrors();
+        ConfigErrors existing = ConfigErrors.forUse();
         OriginsFile.parseShared(replaced, sharedFiles, existing);
         var errors = new ConfigErrors();
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
         errors.rejectFlaws(existing.flaws());
+        errors.rejectFiles(errors.files, existing.files);
         requireUsable(parsed, errors);
     }
 
@@ -165,10 +164,11 @@ public record Settings(
      * Parses an origins.yaml that is meant for the whole cluster, without reading the site
      * certificates.
      *
+     * @param active the configuration that has the last good contents of the files
      * @throws ConfigException if this node cannot use the configuration
      */
-    public Origins parseClusterOrigins(String text) throws ConfigException {
-        ConfigErrors errors = ConfigErrors.forUse();
+    public Origins parseClusterOrigins(String text, Origins active) throws ConfigException {
+        ConfigErrors errors = ConfigErrors.forUse(active.files());
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
         requireUsable(parsed, errors);
         return parsed;
@@ -184,41 +184,63 @@ public record Settings(
      * Rereads this node's own file or, if it has none, its copy of the cluster's origins.yaml. If
      * neither exists, the sites from the command line are returned.
      *
-     * @throws ConfigException if the file is unreadable or invalid
+     * @param active the configuration that has the last good contents of the files
+     * @throws ConfigException if the file is unreadable or invalid, or if a change of the node's own
+     *     file {@linkplain Origins#checkAgainst may not replace} the active configuration
      */
-    public Origins readOrigins() throws ConfigException {
-        if (originsFile == null && !usesClusterOrigins()) {
-            return origins;
-        }
-        ConfigErrors errors = ConfigErrors.forUse();
-        Origins read =
+    public Origins readOrigins(Origins active) throws ConfigException {
+        var errors =
                 originsFile == null
-                        ? OriginsFile.readShared(clusterOrigins(), sharedFiles, errors)
-                        : OriginsFile.read(originsFile);
+                        ? ConfigErrors.forUse(active.files())
+                        : new ConfigErrors(active.files());
+        Origins read;
+        if (originsFile != null) {
+            read = OriginsFile.read(originsFile, errors);
+        } else if (usesClusterOrigins()) {
+            read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
+        } else if (origins.text().isEmpty()) {
+            return origins;
+        } else {
+            // The text is unchanged, but a folder may have vanished or returned.
+            read =
+                    origins.file().equals(Origins.COMMAND_LINE)
+                            ? OriginsFile.parse(CommandLineSites.FILE, origins.text(), errors)
+                            : OriginsFile.parseShared(origins.text(), sharedFiles, errors);
+        }
         Directories.checkSecrets(this, read, errors);
         errors.throwIfAny();
+        if (originsFile != null) {
+            read.checkAgainst(active);
+        }
         return read;
     }
 
     /**
-     * Returns the operator-provided files to watch for changes while the given configuration is
-     * active.
+     * Returns the operator-provided files and folders to watch for changes while the given
+     * configuration is active.
      */
     public Set<Path> files(Origins sites) {
-        List<CertificateSource> sources = new ArrayList<>(sites.certificates().values());
-        sources.add(certificates);
-        Set<Path> files = new HashSet<>(sites.clientAuthorities().values());
-        for (CertificateSource source : sources) {
-            if (source instanceof CertificateSource.Files(Path certificate, Path key)) {
-                Collections.addAll(files, certificate, key);
-            }
+        Set<Path> files = ownFiles();
+        files.addAll(sites.files().paths(_ -> true));
+        return files;
+    }
+
+    /** Returns the files and folders that visitors must not be able to download. */
+    Set<Path> secrets(Origins sites) {
+        Set<Path> secrets = ownFiles();
+        secrets.add(dataDirectory);
+        secrets.addAll(sites.files().paths(NamedFile.Purpose::isSecret));
+        return secrets;
+    }
+
+    private Set<Path> ownFiles() {
+        Set<Path> files = new HashSet<>();
+        if (certificates instanceof CertificateSource.Files(Path certificate, Path key)) {
+            Collections.addAll(files, certificate, key);
         }
         if (raftSecurity.tls() instanceof TlsFiles(Path certificate, Path key, Path authority)) {
             Collections.addAll(files, certificate, key, authority);
         }
-        sites.routes().all().stream()
-                .flatMap(listed -> listed.route().get(RouteKey.ERROR_PAGE).values().stream())
-                .forEach(page -> files.add(Path.of(page.file())));
         Stream.of(originsFile, raftSecurity.secret()).filter(Objects::nonNull).forEach(files::add);
         return files;
     }

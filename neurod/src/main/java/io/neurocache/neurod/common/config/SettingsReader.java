@@ -131,6 +131,7 @@ final class SettingsReader {
         Directories.checkSecrets(settings, initial.origins(), errors);
         if (options.isCheck()) {
             errors.rejectFlaws(List.of());
+            errors.rejectFiles(errors.files, SiteFiles.NONE);
         }
         errors.throwIfAny();
         return settings;

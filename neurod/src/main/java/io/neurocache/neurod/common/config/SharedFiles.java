@@ -35,29 +35,40 @@ public record SharedFiles(List<Path> directories, List<String> arguments) {
 
     /**
      * Checks that a path is in a permitted directory, and returns it in normalized form. The file
-     * need not exist, but if it does, its path must still be in a permitted directory after all
-     * symbolic links are resolved.
+     * system is not accessed, so errors reveal nothing about files in other directories.
      *
      * @throws IllegalArgumentException if the path is not permitted
      */
     Path check(Path named) {
         Path path = named.normalize();
-        // Check the name before accessing the file system, so that errors reveal nothing about
-        // files in other directories.
         Check.argument(
                 directories.stream().anyMatch(path::startsWith),
                 "must be in "
                         + this
                         + ", because all nodes use this configuration; move the file there, or add"
                         + " its directory to --file-dirs (NEURO_FILE_DIRS) and restart the node");
+        return path;
+    }
+
+    /**
+     * Checks that a path is still in a permitted directory after all symbolic links are resolved.
+     * The file need not exist.
+     *
+     * @throws IOException if a link leads elsewhere or cannot be followed
+     */
+    void checkLinks(Path path) throws IOException {
         Path target = real(path);
-        Check.argument(
-                directories.stream().map(SharedFiles::real).anyMatch(target::startsWith),
-                "is a link to a file outside "
+        for (Path directory : directories) {
+            if (target.startsWith(real(directory))) {
+                return;
+            }
+        }
+        throw new IOException(
+                path
+                        + " is a link to a file outside "
                         + this
                         + "; copy the file, or add that directory to --file-dirs (NEURO_FILE_DIRS)"
                         + " and restart the node");
-        return path;
     }
 
     /**
@@ -84,16 +95,12 @@ public record SharedFiles(List<Path> directories, List<String> arguments) {
     }
 
     /** Resolves the symbolic links in the longest existing prefix of an absolute path. */
-    static Path real(Path path) {
+    static Path real(Path path) throws IOException {
         Path existing = path;
         while (!Files.exists(existing)) {
             existing = existing.resolve("..").normalize();
         }
-        try {
-            return existing.toRealPath().resolve(existing.relativize(path));
-        } catch (IOException e) {
-            throw new IllegalArgumentException("cannot follow the links in " + path, e);
-        }
+        return existing.toRealPath().resolve(existing.relativize(path));
     }
 
     @Override

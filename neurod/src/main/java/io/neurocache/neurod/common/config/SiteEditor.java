@@ -31,6 +31,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  * message can be shown to the operator.
  */
 public record SiteEditor(String text) {
+    /** Takes the place of a host in order to edit the defaults of all sites. */
+    public static final String ALL_SITES = "all sites";
+
     private static final String SITES = "sites";
     private static final String ROUTES = "routes";
     private static final String ALLOW = "allow";
@@ -244,6 +247,9 @@ public record SiteEditor(String text) {
                 key + " needs a value; to remove the setting, use --unset " + key);
         String value = scalar(parts.group(3));
         boolean adds = !parts.group(2).isEmpty();
+        if (host.equals(ALL_SITES) && !text.isBlank() && !has(root(), SiteDefaults.KEY)) {
+            return insert(root(), SiteDefaults.KEY + ": {}").set(host, paths, setting);
+        }
         NodeTuple found = site(host);
         if (!(found.getValueNode() instanceof MappingNode site)) {
             return expand(found).set(host, paths, setting);
@@ -300,7 +306,7 @@ public record SiteEditor(String text) {
                         .formatted(
                                 key,
                                 paths.isEmpty()
-                                        ? "on the site itself"
+                                        ? (host.equals(ALL_SITES) ? "for all sites" : "on the site itself")
                                         : "in a route for " + String.join(" and ", paths)));
         return without(site, owner.orElseThrow(), key);
     }
@@ -363,6 +369,9 @@ public record SiteEditor(String text) {
      * pair.
      */
     private NodeTuple site(String host) {
+        if (host.equals(ALL_SITES)) {
+            return defaults();
+        }
         List<NodeTuple> candidates = text.isBlank() ? List.of() : sites(root());
         if (candidates.size() == 1 && standsFor(host, candidates.getFirst())) {
             return candidates.getFirst();
@@ -374,6 +383,13 @@ public record SiteEditor(String text) {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException("no site is configured for the host " + host));
+    }
+
+    private NodeTuple defaults() {
+        Check.argument(!text.isBlank(), "there are no sites yet; add one with neuroctl site add");
+        return entry(root(), SiteDefaults.KEY)
+                .filter(defaults -> defaults.getValueNode() instanceof MappingNode)
+                .orElseThrow(() -> new IllegalArgumentException("origins.yaml has no defaults"));
     }
 
     private static List<NodeTuple> sites(Node root) {

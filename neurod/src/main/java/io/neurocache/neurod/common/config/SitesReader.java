@@ -1,11 +1,11 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import static java.util.stream.Collectors.toMap;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.Flaw;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
@@ -63,6 +63,15 @@ final class SitesReader {
     final Set<String> recognizable = new HashSet<>();
     private final Map<String, Integer> firstLines = new HashMap<>();
 
+    /** The certificates that have been checked. Many sites may share one. */
+    private final Map<CertificateSource.Files, ServerCertificate> checked = new HashMap<>();
+
+    final SiteDefaults defaults;
+
+    SitesReader(YamlMapping file) {
+        defaults = new SiteDefaults(file, reader);
+    }
+
     void read(YamlMapping file) {
         YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
         if (byHost != null) {
@@ -101,13 +110,19 @@ final class SitesReader {
             add(byHost, key, readSite(settings, hosts, byHost.line(key)));
             return;
         }
+        defaults.startSite(describe(hosts));
+        YamlMapping none = byHost.emptyAt(key);
         List<OriginAddress> origins = byHost.origins(key);
         if (!origins.isEmpty()) {
-            Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, origins);
-            rule = Buckets.OF_PROCESS.withAccess(rule, byHost, key);
-            recognizable.addAll(hosts);
-            add(byHost, key, new Site(hosts, false, false, List.of(rule)));
+            Rule rule = defaults.base(byHost.line(key)).with(RouteKey.ORIGIN, origins);
+            add(byHost, key, site(none, hosts, Buckets.OF_PROCESS.withAccess(rule, byHost, key)));
         }
+    }
+
+    private static String describe(List<String> hosts) {
+        return hosts.isEmpty() || hosts.getFirst().equals(HostMap.ANY)
+                ? "the default site"
+                : "the site " + hosts.getFirst();
     }
 
     /** Reads a site, or returns null if it is invalid. */
@@ -115,36 +130,56 @@ final class SitesReader {
         if (!mapping.has("redirect") && !mapping.has("respond")) {
             mapping.require("origin");
         }
-        boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
+        defaults.startSite(describe(hosts));
+        Rule own = reader.read(mapping, defaults.base(line));
+        return site(mapping, hosts, sharingHosts(mapping, hosts, own));
+    }
+
+    /** Completes a site whose own rule has been read, or returns null if it is invalid. */
+    private @Nullable Site site(YamlMapping mapping, List<String> hosts, Rule own) {
+        boolean servesHttp =
+                defaults.sourceOf("http", mapping).string("http", Values.oneOf(Http.class))
+                        == Http.SERVE;
         CertificateSource.Files files = certificate(mapping, hosts);
+        YamlMapping ofPreset = defaults.sourceOf("preset", mapping);
         Preset preset =
-                mapping.string("preset", Preset::parse, Optional.<Preset>empty()).orElse(null);
-        if (servesHttp && mapping.has("client-ca")) {
-            mapping.addAtKey(
-                    "client-ca",
-                    "client-ca requires HTTPS for client certificates; remove \"http: serve\"");
-        }
-        Path clientAuthority = mapping.file("client-ca", SitesReader::clientAuthority);
-        Rule own = sharingHosts(mapping, hosts, reader.read(mapping, defaults(line)));
+                ofPreset.string("preset", Preset::parse, Optional.<Preset>empty()).orElse(null);
+        boolean needsClientCertificate = readClientAuthority(mapping, hosts, servesHttp);
         List<Rule> routes =
                 reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
         if (!mapping.isValid()) {
             return null;
         }
-        routes.addAll(preset == null ? List.of(own) : preset.around(own, mapping.line("preset")));
-        RuleReader.checkEffects(routes, mapping);
         checkHosts(mapping, hosts, routes);
+        int ownRoutes = routes.size();
+        Rule rule = defaults.inherited(own);
+        routes.addAll(preset == null ? List.of(rule) : preset.around(rule, ofPreset.line("preset")));
+        defaults.complete(routes, ownRoutes, mapping);
 
-        if (mapping.string("preset", Preset.AUTO::equalsIgnoreCase, true)) {
+        if (ofPreset.string("preset", Preset.AUTO::equalsIgnoreCase, true)) {
             recognizable.addAll(hosts);
-        }
-        if (clientAuthority != null) {
-            hosts.forEach(host -> clientAuthorities.put(host, clientAuthority));
         }
         if (files != null) {
             hosts.forEach(host -> certificates.put(host, files));
         }
-        return new Site(hosts, servesHttp, clientAuthority != null, routes);
+        return new Site(hosts, servesHttp, needsClientCertificate, routes);
+    }
+
+    /** Returns whether a site has a {@code client-ca} with which it can verify its clients. */
+    private boolean readClientAuthority(YamlMapping site, List<String> hosts, boolean servesHttp) {
+        YamlMapping source = defaults.sourceOf("client-ca", site);
+        if (servesHttp && source.has("client-ca")) {
+            site.addAtKey(
+                    "client-ca",
+                    "client-ca requires HTTPS for client certificates; remove \"http: serve\"");
+        }
+        Path file = source.string("client-ca", source::path);
+        if (file == null) {
+            return false;
+        }
+        hosts.forEach(host -> clientAuthorities.put(host, file));
+        return source.file("client-ca", Purpose.CLIENT_AUTHORITIES, PemFiles::readAuthorities)
+                != null;
     }
 
     /** Finds the routes that require a host whose requests never reach their site. */
@@ -163,12 +198,6 @@ final class SitesReader {
                                 /* isError= */ true));
             }
         }
-    }
-
-    /** Returns a rule with the default settings for a site. */
-    private static Rule defaults(int line) {
-        return new Rule(RuleReader.EVERYTHING, Conditions.NONE, new Rule.Source(line, "", true))
-                .with(RouteKey.COMPRESS, true);
     }
 
     /**
@@ -194,40 +223,45 @@ final class SitesReader {
      * not configured. When certificates are being validated, this method also checks that the
      * certificate covers all of the site's hosts.
      */
-    private static CertificateSource.@Nullable Files certificate(
-            YamlMapping site, List<String> hosts) {
-        Path keyFile = site.string("key", site::path);
-        site.requireFor("key", "cert");
-        if (site.has("key") && keyFile == null) {
+    private CertificateSource.@Nullable Files certificate(YamlMapping site, List<String> hosts) {
+        YamlMapping source = site.has("key") ? site : defaults.sourceOf("cert", site);
+        List<Path> pair = source.certificateFiles();
+        if (pair.isEmpty()) {
             return null;
         }
-        Path file = site.string("cert", site::path);
-        if (file == null) {
-            return null;
-        }
-        var files = new CertificateSource.Files(file, keyFile == null ? file : keyFile);
-        if (!site.errors.isForUse()) {
-            site.file("cert", _ -> check(site, hosts, files));
-        }
-        return files;
-    }
-
-    private static CertificateSource.Files check(
-            YamlMapping site, List<String> hosts, CertificateSource.Files files)
-            throws IOException {
-        ServerCertificate certificate = PemFiles.read(files.certificate(), files.key());
+        var files = new CertificateSource.Files(pair.getFirst(), pair.getLast());
+        SiteFiles named = site.errors.files;
+        String position = source.position("cert");
+        boolean isPermitted = true;
         for (String host : hosts) {
-            String mismatch = CertificateLoader.mismatch(files, certificate, host);
-            if (!mismatch.isEmpty()) {
-                site.addAtValue("cert", mismatch);
+            var file = new NamedFile(Purpose.CERTIFICATE, pair, host);
+            named.name(file, position);
+            try {
+                source.checkLinks(file);
+                String fault = site.errors.isForUse() ? "" : fault(files, host);
+                if (!fault.isEmpty()) {
+                    named.failToLoad(file, position, fault);
+                }
+            } catch (IOException e) {
+                named.fail(file, position, "cert: " + StartException.reason(e));
+                isPermitted = false;
             }
         }
-        return files;
+        return isPermitted ? files : null;
     }
 
-    private static Path clientAuthority(Path file) throws IOException {
-        PemFiles.readAuthorities(file);
-        return file;
+    /** Returns why a host cannot use a certificate, or an empty string if it can. */
+    private String fault(CertificateSource.Files files, String host) {
+        try {
+            ServerCertificate certificate = checked.get(files);
+            if (certificate == null) {
+                certificate = PemFiles.read(files.certificate(), files.key());
+                checked.put(files, certificate);
+            }
+            return CertificateLoader.mismatch(files, certificate, host);
+        } catch (IOException e) {
+            return StartException.reason(e);
+        }
     }
 
     private void add(YamlMapping mapping, String key, @Nullable Site site) {

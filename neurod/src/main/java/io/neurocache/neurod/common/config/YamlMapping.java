@@ -1,5 +1,9 @@
 package io.neurocache.neurod.common.config;
 
+import java.util.Optional;
+import io.neurocache.edge.http.address.AddressFile;
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
+import java.nio.file.attribute.BasicFileAttributes;
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
 import io.neurocache.base.x509.Certificates;
@@ -11,12 +15,9 @@ import io.neurocache.edge.model.config.Mapping;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.TlsSettings;
-import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -153,6 +154,11 @@ final class YamlMapping implements Mapping {
     private @Nullable YamlMapping nested(
             @Nullable Node node, String name, Collection<String> known) {
         return of(file, errors, node, name, known, sharedFiles);
+    }
+
+    /** Returns a mapping without keys, whose errors are reported at the given key of this one. */
+    YamlMapping emptyAt(String key) {
+        return new YamlMapping(file, errors, keys.getOrDefault(key, mapping), key, sharedFiles);
     }
 
     private void take(NodeTuple tuple, Collection<String> known) {
@@ -314,21 +320,47 @@ final class YamlMapping implements Mapping {
 
     /**
      * Reads the file whose path is the value of {@code key}. Returns null if the key is missing or
-     * the file cannot be used.
+     * there are no usable contents.
      */
-    <T> @Nullable T file(String key, FileReader<T> reader) {
+    <T> @Nullable T file(String key, Purpose purpose, SiteFiles.Reader<T> reader) {
         Path named = string(key, this::path);
-        try {
-            return named == null ? null : reader.read(named);
-        } catch (IOException e) {
-            addAtValue(key, StartException.reason(e));
-            return null;
+        return named == null ? null : read(key, new NamedFile(purpose, named), reader);
+    }
+
+    private <T> @Nullable T read(String key, NamedFile named, SiteFiles.Reader<T> reader) {
+        return errors.files.read(
+                named,
+                key,
+                position(key),
+                path -> {
+                    checkLinks(named);
+                    requireRegular(named);
+                    return reader.read(path);
+                });
+    }
+
+    /** Checks that no link leads a file of the shared configuration out of its directories. */
+    void checkLinks(NamedFile named) throws IOException {
+        for (Path path : named.paths()) {
+            if (sharedFiles != null) {
+                sharedFiles.checkLinks(path);
+            }
         }
     }
 
-    /** Loads a value from a file that the configuration refers to. */
-    interface FileReader<T> {
-        T read(Path file) throws IOException;
+    /** Reading from a pipe would block. */
+    private static void requireRegular(NamedFile named) throws IOException {
+        for (Path path : named.paths()) {
+            if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
+                throw new IOException(path + " is not a regular file");
+            }
+        }
+    }
+
+    /** Returns the file, line and column of a key's value. */
+    String position(String key) {
+        return ConfigErrors.position(
+                file.toString(), values.getOrDefault(key, mapping).getStartMark());
     }
 
     @Override
@@ -424,25 +456,36 @@ final class YamlMapping implements Mapping {
      * and the same directory may contain private keys.
      */
     @Override
-    public ErrorPage errorPage(String name) {
+    public Optional<ErrorPage> errorPage(String name) {
         Path page = path(name);
-        Path target = isShared() ? SharedFiles.real(page) : page;
-        Check.argument(target.toString().matches(".*\\.html?"), "must be a file named *.html");
-        Check.argument(Files.isRegularFile(page), "there is no file " + page);
-        try (InputStream in = Files.newInputStream(page)) {
-            byte[] html = in.readNBytes(ErrorPage.MAX_BYTES + 1);
-            Check.argument(
-                    html.length <= ErrorPage.MAX_BYTES,
-                    "must not be larger than " + Units.formatSize(ErrorPage.MAX_BYTES));
-            return new ErrorPage(page.toString(), new String(html, StandardCharsets.ISO_8859_1));
-        } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read " + page, e);
-        }
+        Check.argument(isShared() || isHtml(page), "must be a file named *.html");
+        return Optional.ofNullable(
+                read(
+                        RouteKey.ERROR_PAGE.name(),
+                        new NamedFile(Purpose.ERROR_PAGE, page),
+                        path -> {
+                            if (isShared() && !isHtml(SharedFiles.real(path))) {
+                                throw new IOException(path + " must be a file named *.html");
+                            }
+                            return ErrorPage.read(path);
+                        }));
+    }
+
+    private static boolean isHtml(Path page) {
+        return page.toString().matches(".*\\.html?");
+    }
+
+    @Override
+    public AddressFile addressFile(String key, String name) {
+        Path list = path(name);
+        return Objects.requireNonNullElse(
+                read(key, new NamedFile(Purpose.ADDRESSES, list), AddressFile::read),
+                AddressFile.empty(list));
     }
 
     @Override
     public List<OriginAddress> origins(String key) {
-        List<OriginAddress> origins = list(key, RouteKey.MAX_ORIGINS, this::origin);
+        List<OriginAddress> origins = list(key, RouteKey.MAX_ORIGINS, text -> origin(key, text));
         if (origins.size() > 1 && origins.stream().anyMatch(OriginAddress::isDirectory)) {
             addAtValue(
                     key,
@@ -451,14 +494,17 @@ final class YamlMapping implements Mapping {
         return origins;
     }
 
-    private OriginAddress origin(String text) {
+    private OriginAddress origin(String key, String text) {
         if (!Directory.isPath(text)) {
             return Buckets.OF_PROCESS.address(text, Buckets.region(this));
         }
-        return OriginAddress.of(
+        Directory directory =
                 sharedFiles == null
                         ? new Directory(path(text).toString(), List.of())
-                        : sharedFiles.origin(Values.path(text)));
+                        : sharedFiles.origin(Values.path(text));
+        var folder = new NamedFile(Purpose.FOLDER, Path.of(directory.path()));
+        errors.files.read(folder, "origin", position(key), _ -> Directories.check(directory));
+        return OriginAddress.of(directory);
     }
 
     @Override
@@ -472,10 +518,14 @@ final class YamlMapping implements Mapping {
             addAtKey(key, key + " has no effect without an https:// origin");
         }
         tls.exclude("ca", "pin");
-        Path keyFile = tls.string("key", tls::path);
-        tls.requireFor("key", "cert");
+        List<Path> pair = tls.certificateFiles();
         ServerCertificate client =
-                tls.file("cert", cert -> PemFiles.read(cert, keyFile == null ? cert : keyFile));
+                pair.isEmpty()
+                        ? null
+                        : tls.read(
+                                "cert",
+                                new NamedFile(Purpose.ORIGIN_CERTIFICATE, pair, ""),
+                                cert -> PemFiles.read(cert, pair.getLast()));
         return new TlsSettings(
                 tls.string("server-name", OriginsFile::host, ""),
                 tls.certificates("ca"),
@@ -484,8 +534,22 @@ final class YamlMapping implements Mapping {
                 client == null ? List.of() : client.chain());
     }
 
+    /**
+     * Returns the paths under {@code cert} and {@code key}, which may be the same, or an empty list
+     * if they are missing or invalid.
+     */
+    List<Path> certificateFiles() {
+        Path key = string("key", this::path);
+        requireFor("key", "cert");
+        Path certificate = has("key") && key == null ? null : string("cert", this::path);
+        return certificate == null
+                ? List.of()
+                : List.of(certificate, key == null ? certificate : key);
+    }
+
     private List<X509Certificate> certificates(String key) {
-        return List.copyOf(Objects.requireNonNullElse(file(key, Certificates::read), List.of()));
+        List<X509Certificate> found = file(key, Purpose.ORIGIN_AUTHORITIES, Certificates::read);
+        return found == null ? List.of() : List.copyOf(found);
     }
 
     /** Describes how the values of a key are read. */

@@ -62,8 +62,8 @@ public final class HealthMonitor {
      */
     private static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
-    /** How many of the rules that cannot match are named in the problem. The log has them all. */
-    private static final int MAX_NAMED_RULES = 5;
+    /** How many faulty rules or files a problem names. The log has them all. */
+    private static final int MAX_NAMED = 5;
 
     /** The interval at which the cache disks, event loops and certificates are checked. */
     private static final int PERIOD_SECONDS = 10;
@@ -120,6 +120,7 @@ public final class HealthMonitor {
     private volatile boolean needsRestart;
     private volatile List<String> certificateProblems = List.of();
     private volatile List<String> rulesThatCannotMatch = List.of();
+    private volatile List<String> unusableFiles = List.of();
     private volatile boolean isOpen;
     private volatile String backupError = "";
 
@@ -249,6 +250,7 @@ public final class HealthMonitor {
                                     + " still active."));
         }
         rules(findings, ended);
+        files(findings, ended);
         if (needsRestart) {
             findings.add(
                     Kind.RESTART_NEEDED.of(
@@ -280,14 +282,31 @@ public final class HealthMonitor {
             ended.add(Finding.id(Kind.RULE_CANNOT_MATCH, ""));
             return;
         }
-        String named = rules.stream().limit(MAX_NAMED_RULES).collect(Collectors.joining(". "));
         findings.add(
                 Kind.RULE_CANNOT_MATCH.of(
                         "%s cannot match, so the settings there may protect nothing: %s."
-                                .formatted(Plural.of(rules.size(), "rule"), named),
+                                .formatted(Plural.of(rules.size(), "rule"), named(rules)),
                         "Correct the node's --origins file. If it has none, use neuroctl site set,"
                                 + " or edit the output of neuroctl config view and activate it"
                                 + " with neuroctl config apply."));
+    }
+
+    private void files(List<Finding> findings, Set<String> ended) {
+        List<String> files = unusableFiles;
+        if (files.isEmpty()) {
+            ended.add(Finding.id(Kind.FILE_UNUSABLE, ""));
+        } else {
+            findings.add(
+                    Kind.FILE_UNUSABLE.of(
+                            "On n%d, %s.".formatted(raft.status().node(), named(files)),
+                            "Restore the file on that node, which then uses it within seconds."
+                                    + " Other sites are not affected."));
+        }
+    }
+
+    private static String named(List<String> all) {
+        String first = all.stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
+        return all.size() > MAX_NAMED ? first + "; and " + (all.size() - MAX_NAMED) + " more" : first;
     }
 
     private void resources(List<Finding> findings) {
@@ -425,11 +444,12 @@ public final class HealthMonitor {
     }
 
     /**
-     * Records the active configuration, so that problems can name its faulty rules and the latest
+     * Records the active configuration, so that problems can name its faulty rules, its unusable files and the latest
      * change.
      */
     public void activated(Origins configuration) {
         rulesThatCannotMatch = configuration.rulesThatCannotMatch();
+        unusableFiles = configuration.files().problems();
         traffic.activated(configuration.text(), Instant.now());
     }
 

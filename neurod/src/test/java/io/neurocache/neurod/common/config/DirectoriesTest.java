@@ -32,7 +32,7 @@ final class DirectoriesTest {
     void aDirectoryFromTheCommandLineMayBeShared() throws Exception {
         Path site = Files.createDirectory(root.resolve("my site=1"));
         Settings settings = start(site.toString());
-        Origins shared = settings.parseClusterOrigins(settings.arguments().text());
+        Origins shared = settings.parseClusterOrigins(settings.arguments().text(), Origins.NONE);
         assertThat(shared.routes().all().getFirst().rule().directory())
                 .isEqualTo(new Directory(site.toString(), List.of()));
         assertThat(shared.recognizableSites()).isEmpty();
@@ -57,7 +57,7 @@ final class DirectoriesTest {
         Settings settings = start("--file-dirs=/etc/neurocache," + www);
         Origins allowed =
                 settings.parseClusterOrigins(
-                        "sites: { a: %s, b: /etc/neurocache/www }".formatted(www));
+                        "sites: { a: %s, b: /etc/neurocache/www }".formatted(www), Origins.NONE);
         assertThat(allowed.routes().all())
                 .allMatch(each -> Objects.requireNonNull(each.rule().directory()).isConfined());
         String text = "sites: { a: " + path.replace("ROOT", root.toString()) + " }";
@@ -81,7 +81,7 @@ final class DirectoriesTest {
                 .hasMessageContaining("several origins");
         assertThatThrownBy(() -> read("{ origin: ./www, ttl: 1h }"))
                 .hasMessageContaining("no effect on a directory");
-        assertThat(read("./www").warnings().toString()).contains("is not a directory");
+        assertThat(read("./www").files().problems().toString()).contains("is not a directory");
         Files.createDirectory(root.resolve("www"));
         assertThat(
                         read("{ origin: 1, routes: [{ path: '/static/**', origin: ./www }] }")

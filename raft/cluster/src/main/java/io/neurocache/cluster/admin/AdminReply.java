@@ -440,13 +440,15 @@ public interface AdminReply {
      * @param patch the change as a unified diff for {@code file}, or an empty string if there is no
      *     such file or no change
      * @param warnings the problems that do not prevent the change, such as an unreachable origin
+     * @param droppedAccess the access rules that the change removes from sites that remain
      */
     record ConfigChecked(
             List<String> changes,
             String refusal,
             String file,
             String patch,
-            List<String> warnings) {}
+            List<String> warnings,
+            List<String> droppedAccess) {}
 
     /**
      * The response to {@code PUT /admin/config}, which contains the new version number and the

@@ -1,0 +1,51 @@
+package io.neurocache.neurod.common.config;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A file or folder that a site's setting names.
+ *
+ * @param paths the absolute path, followed by that of the private key if it is a certificate
+ * @param host the host that a site's certificate has to be valid for, or an empty string
+ */
+record NamedFile(Purpose purpose, List<Path> paths, String host) {
+    /** What a file is used for, which decides what a site does without it. */
+    enum Purpose {
+        CERTIFICATE("it uses a development certificate"),
+        ERROR_PAGE("it uses the built-in error page"),
+        FOLDER("it answers 404 for all files in that folder"),
+        CLIENT_AUTHORITIES,
+        ORIGIN_AUTHORITIES,
+        ORIGIN_CERTIFICATE,
+        CREDENTIALS,
+        ADDRESSES;
+
+        /** What a site does without the file, or an empty string if it refuses all requests. */
+        final String fallback;
+
+        Purpose() {
+            this("");
+        }
+
+        Purpose(String fallback) {
+            this.fallback = fallback;
+        }
+
+        /** Returns whether a folder that contains such a file must not be served. */
+        boolean isSecret() {
+            return this == CERTIFICATE
+                    || this == CLIENT_AUTHORITIES
+                    || this == ORIGIN_CERTIFICATE
+                    || this == CREDENTIALS;
+        }
+    }
+
+    NamedFile(Purpose purpose, Path path) {
+        this(purpose, List.of(path), "");
+    }
+
+    Path path() {
+        return paths.getFirst();
+    }
+}
