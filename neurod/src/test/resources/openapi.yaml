@@ -114,6 +114,7 @@ paths:
         acme: Your email address for the certificate authority.
         remove: The hosts of a site to remove, separated by commas.
         site: The host of a site to change.
+        defaults: Present, with any value, to change the defaults of all sites instead of one site.
         path: The path patterns of the route to change, separated by line feeds.
         unset: The keys of the settings to remove, separated by line feeds.
         set: The settings to change, as KEY=VALUE pairs separated by line feeds.

@@ -1,5 +1,8 @@
 package io.neurocache.neuroctl;
 
+import java.io.ByteArrayInputStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -896,6 +899,36 @@ class NodeCommandsIT {
         assertThat(run("site", "set", "example.com", "ttl=1h")).isEqualTo(1);
         assertThat(out.toString(UTF_8)).isEqualTo(patch);
         assertThat(err.toString(UTF_8)).contains("It follows a file.", "patch /o.yaml");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, n, false", "true, y, true", "false, n, true"})
+    void aTerminalIsAskedBeforeAnAccessRuleIsDropped(
+            boolean isTerminal, String reply, boolean isApplied) throws IOException {
+        var checked =
+                new AdminReply.ConfigChecked(
+                        List.of(), "", "", "", List.of(), List.of("allow on a.test"));
+        edge.createContext(
+                "/admin/config",
+                exchange -> {
+                    boolean isDryRun = exchange.getRequestURI().getQuery() != null;
+                    methods.add(isDryRun ? "check" : exchange.getRequestMethod());
+                    Object body = isDryRun ? checked : new AdminReply.ConfigApplied(2, List.of());
+                    exchange.getResponseHeaders().set("ETag", "\"1\"");
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().write(AdminJson.write(body).getBytes(UTF_8));
+                    exchange.close();
+                });
+        Path file = Files.writeString(folder.resolve("origins.yaml"), "sites: {}");
+        TestNeuroctl.create(
+                        new ByteArrayInputStream((reply + "\n").getBytes(UTF_8)),
+                        out,
+                        new PrintStream(err, true),
+                        new Io.Terminals(isTerminal, false, false),
+                        environment)
+                .run(List.of("config", "apply", file.toString(), "--edge", address()));
+        assertThat(err.toString(UTF_8)).contains("allow on a.test");
+        assertThat(methods.contains("PUT")).isEqualTo(isApplied);
     }
 
     @Test

@@ -789,7 +789,7 @@ final class DaemonIT {
         options.remove("--file-dirs");
 
         assertTrue(settings().lacksClusterOrigins());
-        assertThrows(ConfigException.class, settings()::readOrigins);
+        assertThrows(ConfigException.class, () -> settings().readOrigins(Origins.NONE));
     }
 
     @Test

@@ -74,6 +74,33 @@ final class FileWatchTest {
     }
 
     @Test
+    void oneSitesEmptyOrRestlessFileHoldsBackAChangeOnlyForAWhile() throws IOException {
+        FileWatch watch = watch(write("old"));
+        for (int poll = 0; poll < 15; poll++) {
+            write(poll % 2 == 0 ? "" : "line " + poll);
+            assertPolls(watch, CHANGING);
+        }
+        assertPolls(watch, CHANGED);
+    }
+
+    @Test
+    void aFileThatWasAlreadyEmptyHoldsNothingBack() throws IOException {
+        Path empty = Files.createFile(directory.resolve("empty"));
+        var watch = new FileWatch(List.of(empty, write("old")), Instant.now().plusSeconds(60));
+        write("new");
+        assertPolls(watch, CHANGING, CHANGED);
+    }
+
+    @Test
+    void aFolderChangesOnlyByVanishing() throws IOException {
+        FileWatch watch = new FileWatch(List.of(directory), Instant.EPOCH);
+        Files.delete(write("new"));
+        assertPolls(watch, UNCHANGED, UNCHANGED);
+        Files.delete(directory);
+        assertPolls(watch, CHANGING, CHANGED);
+    }
+
+    @Test
     void aFileThatDisappearsOrAppearsHasChanged() throws IOException {
         Path file = write("old");
         FileWatch watch = watch(file);

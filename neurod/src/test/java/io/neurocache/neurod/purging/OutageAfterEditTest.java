@@ -59,6 +59,18 @@ class OutageAfterEditTest {
         assertThat(pageInOutage()).isEqualTo(expected);
     }
 
+    @Test
+    void aDeletionEndsTheCoverOfAPageThatAWriteHasExpired() throws Exception {
+        start("preset: none", "Cache-Control: max-age=600");
+        site.serve("/page", 204, "Server: test");
+        site.rig().send("PATCH", "/page", "", "Cookie", EDITOR);
+        site.rig().pass(Duration.ofSeconds(5));
+
+        site.rig().send("DELETE", "/page", "", "Cookie", EDITOR);
+
+        assertThat(pageInOutage()).isEqualTo("error 502");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "generic, /unpublish, error 502",

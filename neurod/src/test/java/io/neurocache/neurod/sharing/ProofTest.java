@@ -227,6 +227,53 @@ class ProofTest {
     }
 
     @Test
+    void anEditDoesNotLetAVisitorWhoIsTreatedLikeTheNodeOverruleTheOthers() throws Exception {
+        start(GENERIC);
+        answer = ProofTest::byCountry;
+        visit(4, ENGLISH);
+        answer = request -> byCountry(request).replace("Shop", "Mall");
+        for (int round = 0; round < 3; round++) {
+            rig.pass(Duration.ofMinutes(3));
+            visit(3, "Accept-Language", "en", "X-Forwarded-For", "192.0.2.1");
+            assertThat(visit(2, ENGLISH)).allMatch(page -> page.contains("49 euros"));
+        }
+    }
+
+    @Test
+    void aPageIsStoredSoonAfterTheNodeGetsTheReadersVersion() throws Exception {
+        start(GENERIC);
+        answer = ProofTest::byCountry;
+        visit(4, ENGLISH);
+        answer = _ -> page("", "49 euros");
+        rig.pass(Duration.ofMinutes(3));
+        visit(2, ENGLISH);
+        assertThat(status(ENGLISH)).contains("; hit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"?utm_source=news, ?utm_source=news", "?utm_source=news, ''", "?fbclid=1, ?fbclid=2"})
+    void aPageThatRepeatsItsUrlGetsHitsAfterVisitsFromACampaign(String first, String later)
+            throws Exception {
+        start("preset: generic");
+        answer = request -> page("", request.target());
+        get(1, "/p" + first);
+        get(2, "/p" + later);
+        HttpResponse<String> last = rig.get("/p" + later);
+        assertThat(EdgeRig.status(last)).contains("; hit");
+        assertThat(last.body()).doesNotContain("?");
+    }
+
+    @Test
+    void visitsFromACampaignDoNotHideWhereAPageDiffers() throws Exception {
+        start("preset: generic");
+        answer = request -> page("", request.target() + " csrf=abcdefgh@");
+        get(5, "/p?utm_source=news");
+        assertThat(rig.edge().pageProblems())
+                .singleElement()
+                .matches(each -> ((PageProblems.Unfit) each).difference().canBeIgnored());
+    }
+
+    @Test
     void twoEditsOfAQuietPageAreNoRandomValue() throws Exception {
         start(GENERIC + ", prefetch: on");
         visit(2);

@@ -70,6 +70,11 @@ final class Inspection {
     /** The cache key together with the route, whose settings may change the response. */
     private final String urlKey;
 
+    private final long startNanos;
+
+    /** Whether the request has been given the query of its cache key. */
+    private boolean hasQueryOfKey;
+
     /** Identifies the variant of the URL that the request selects. */
     private String key = "";
 
@@ -97,6 +102,35 @@ final class Inspection {
         this.route = route;
         this.isOwn = request.caller().purpose() != Purpose.VISITOR;
         this.urlKey = route.identity() + request.key();
+        this.startNanos = inspector.clock.nanoTime();
+    }
+
+    /** Returns whether the origin gets another query than the node's, such as a campaign's. */
+    private boolean hasOtherQuery() {
+        return !hasQueryOfKey && !queryOf(request.head().target()).equals(queryOf(url().target()));
+    }
+
+    private static String queryOf(String url) {
+        int start = url.indexOf('?');
+        return start < 0 ? "" : url.substring(start);
+    }
+
+    /**
+     * Returns the request to send. Many pages repeat their own URL, so the visitor who is to confirm
+     * the node's answer gets the page without the parameters that the cache key ignores, as the
+     * visitors of its copy will.
+     */
+    RequestHead comparable() {
+        RequestHead head = request.head();
+        if (!hasOtherQuery()
+                || request.isForCache()
+                || !Browsers.haveSent(head.fields())
+                || PageInspector.hasSession(head, route)
+                || !history.isUnconfirmed(variantKey())) {
+            return head;
+        }
+        hasQueryOfKey = true;
+        return head.withTarget(head.target().split("\\?", 2)[0] + queryOf(url().target()));
     }
 
     /** Returns whether the URL may stay out of the cache unless this response can be read. */
@@ -185,7 +219,10 @@ final class Inspection {
         if (isRuledOut && (terms == null || isGuess())) {
             return false;
         }
-        key = terms == null ? urlKey : variantKey(decision.fields());
+        if (terms != null && !isOwn) {
+            history.setVaried(urlKey, VaryKey.nominated(decision.fields()));
+        }
+        key = terms == null ? urlKey : variantKey();
         return true;
     }
 
@@ -205,10 +242,7 @@ final class Inspection {
      * format. The visitors' Vary header counts for the node too, because a firewall's page has
      * none.
      */
-    private String variantKey(Fields stored) {
-        if (!isOwn) {
-            history.setVaried(urlKey, VaryKey.nominated(stored));
-        }
+    private String variantKey() {
         Fields sent = route.filterCookies(request.head().fields());
         return urlKey + VaryKey.identify(history.varied(urlKey), sent);
     }
@@ -400,6 +434,12 @@ final class Inspection {
     }
 
     private void visitorGot(Sample sample) {
+        // A page for another query, or from before the node's answer, may differ for that reason.
+        if (sample.render() instanceof Exact
+                && (hasOtherQuery() || history.isAnsweredAfter(key, startNanos))
+                && history.contradicts(key, sample.render())) {
+            return;
+        }
         boolean isReader =
                 !(sample.render() instanceof Exact)
                         || Browsers.isReader(

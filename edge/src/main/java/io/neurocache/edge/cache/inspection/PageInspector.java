@@ -82,7 +82,7 @@ public final class PageInspector implements CallWrapper {
         var inspection = new Inspection(this, request, route);
         boolean isForVisitor = request.caller().purpose() == Purpose.VISITOR;
         Semaphore memory = isForVisitor ? memoryForVisitors : memoryForNode;
-        RequestHead sent = inspection.mustRead() ? readable(head) : head;
+        RequestHead sent = inspection.mustRead() ? readable(inspection.comparable()) : head;
         var call = new ReadingCall(request.loop(), inspection, memory, listener, sent, send);
         call.start();
         return call;

@@ -38,8 +38,9 @@ final class RenderHistory {
     private static final Duration KEPT = Duration.ofDays(30);
 
     /**
-     * How many readers in a row must get a page that used to be the node's own before it is stored.
-     * Otherwise, the first visitor who is treated like the node would confirm it for all.
+     * How many readers in a row must get the node's answer once it has had a page of its own.
+     * Otherwise, the first visitor who is treated like the node would confirm that page for all,
+     * either at once or after the next edit.
      */
     private static final int UNANIMOUS = 8;
 
@@ -91,8 +92,11 @@ final class RenderHistory {
         long answeredNanos;
         Label verdict = Label.NONE;
 
-        /** An answer that readers did not get, or null. */
+        /** The node's latest answer if readers did not get that or an earlier one, or null. */
         @Nullable Render refuted;
+
+        /** What the readers got instead. It needs no further proof if the node gets it too. */
+        @Nullable Render ofReaders;
 
         /** How many readers in a row have got that answer since. */
         int agreements;
@@ -103,6 +107,7 @@ final class RenderHistory {
                     && answer.render instanceof Exact
                     && verdict.defect() == Reason.UNLIKE_VISITORS) {
                 refuted = answer.render;
+                ofReaders = render.matches(refuted) ? ofReaders : render;
             }
             agreements = render.matches(refuted) ? agreements + 1 : 0;
             if (agreements == UNANIMOUS) {
@@ -195,10 +200,30 @@ final class RenderHistory {
         return doubt != null && doubt.answer != null;
     }
 
-    /** Returns whether readers have lately kept getting another page than the given one. */
+    /** Returns whether an answer may be a page of the node's own, as an earlier one was. */
     synchronized boolean isRefuted(String key, Render render) {
         Doubt doubt = doubts.get(key);
-        return doubt != null && render.matches(doubt.refuted);
+        return doubt != null && doubt.refuted != null && !render.matches(doubt.ofReaders);
+    }
+
+    /** Returns whether the node has rejected its answer only because no visitor has got it yet. */
+    synchronized boolean isUnconfirmed(String key) {
+        Doubt doubt = doubts.get(key);
+        return doubt != null && doubt.answer != null && doubt.verdict.equals(Label.NONE);
+    }
+
+    /** Returns whether a visitor's render differs from the node's answer that is in doubt. */
+    synchronized boolean contradicts(String key, Render render) {
+        Doubt doubt = doubts.get(key);
+        Render answer =
+                doubt == null ? null : doubt.answer == null ? doubt.refuted : doubt.answer.render;
+        return answer != null && !render.matches(answer);
+    }
+
+    /** Returns whether the node's last rejected answer arrived after the given monotonic time. */
+    synchronized boolean isAnsweredAfter(String key, long nanos) {
+        Doubt doubt = doubts.get(key);
+        return doubt != null && doubt.answer != null && doubt.answeredNanos - nanos > 0;
     }
 
     /** Records the response to a visitor's request. */
@@ -288,7 +313,9 @@ final class RenderHistory {
             save(key, doubt);
             return sample.defect;
         }
-        if (sample.render.matches(doubt.refuted)) {
+        if (doubt.refuted != null && sample.render instanceof Exact) {
+            doubt.agreements = sample.render.matches(doubt.refuted) ? doubt.agreements : 0;
+            doubt.refuted = sample.render;
             doubt.verdict = Label.of(Reason.UNLIKE_VISITORS).with(doubt.verdict.difference());
         }
         doubt.answer = sample;

@@ -265,7 +265,10 @@ public final class Invalidator {
         unsettled.merge(VariantName.object(name), 1, Integer::sum);
         boolean isFound = false;
         for (String key : CacheKey.keysMatchedBy(name)) {
-            isFound |= variants.invalidate(key, Long.MAX_VALUE);
+            isFound |=
+                    mode == Purge.Mode.HARD
+                            ? variants.remove(key)
+                            : variants.invalidate(key, Long.MAX_VALUE);
         }
         // Count drained peers as well, because they may still hold copies.
         boolean isNeeded = isFound || !upstreams.peerPorts().isEmpty();

@@ -603,13 +603,14 @@ public final class RouteKey<T> {
     }
 
     private static List<Addresses> addresses(Mapping from, String key) {
-        return from.list(
-                key,
-                1000,
-                text ->
-                        Directory.isPath(text)
-                                ? from.addressFile(key, text)
-                                : AddressRange.parse(text));
+        return from.list(key, 1000, text -> addresses(from, key, text));
+    }
+
+    private static Addresses addresses(Mapping from, String key, String text) {
+        Check.argument(
+                !text.matches("\\w[\\w./-]*\\.[a-z]{2,}"),
+                "must be an IP address, a CIDR range, or the path of a file, such as ./bans.txt");
+        return Directory.isPath(text) ? from.addressFile(key, text) : AddressRange.parse(text);
     }
 
     private static Map<String, String> users(Mapping from, String key) {

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.common.config;
 
+import java.io.IOException;
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
@@ -48,7 +50,8 @@ final class AcmeReader {
         acme.require(emailKey);
         String email = acme.string(emailKey, AcmeReader::email);
         URI directory = acme.string("directory", AcmeReader::directory, Acme.LETS_ENCRYPT);
-        Path authorities = acme.string("ca", text -> existing(root.path(text)));
+        acme.errors.files.startSite("the acme setting");
+        Path authorities = acme.file("ca", Purpose.ACME, file -> file);
         Acme.Binding binding = binding(acme);
         Duration delay = acme.string("dns-delay", Units.durations("0s", "30m"), DEFAULT_DELAY);
         Acme.Dns dns = dns(acme);
@@ -117,10 +120,19 @@ final class AcmeReader {
         Check.argument(
                 !acme.isShared() || HOOKS.equals(command.getParent()),
                 "the cluster's shared configuration can only use a program in " + HOOKS);
-        Check.argument(
-                Files.isRegularFile(command) && Files.isExecutable(command),
-                "must be an executable file, without arguments");
+        acme.errors.files.read(
+                new NamedFile(Purpose.ACME, command),
+                "dns-hook",
+                acme.position("dns-hook"),
+                AcmeReader::executable);
         return new Acme.Hook(command);
+    }
+
+    private static Path executable(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
+            throw new IOException(file + " must be an executable file, without arguments");
+        }
+        return file;
     }
 
     /** Decodes a key in either standard or URL-safe Base64. */
@@ -158,8 +170,4 @@ final class AcmeReader {
         return uri;
     }
 
-    private static Path existing(Path path) {
-        Check.argument(Files.isReadable(path), "no such file, or no permission to read it");
-        return path;
-    }
 }

@@ -15,6 +15,7 @@ record NamedFile(Purpose purpose, List<Path> paths, String host) {
         CERTIFICATE("it uses a development certificate"),
         ERROR_PAGE("it uses the built-in error page"),
         FOLDER("it answers 404 for all files in that folder"),
+        ACME("it cannot order certificates"),
         CLIENT_AUTHORITIES,
         ORIGIN_AUTHORITIES,
         ORIGIN_CERTIFICATE,
@@ -30,6 +31,11 @@ record NamedFile(Purpose purpose, List<Path> paths, String host) {
 
         Purpose(String fallback) {
             this.fallback = fallback;
+        }
+
+        /** Returns whether the node holds such a file's contents, and so can keep them. */
+        boolean isLoaded() {
+            return this != FOLDER && this != ACME;
         }
 
         /** Returns whether a folder that contains such a file must not be served. */

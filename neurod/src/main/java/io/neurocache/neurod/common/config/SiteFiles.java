@@ -127,7 +127,7 @@ public final class SiteFiles {
             contents.put(file, reader.read(file.path()));
         } catch (IOException e) {
             failures.put(file, StartException.reason(e));
-            if (earlier.containsKey(file) && file.purpose() != Purpose.FOLDER) {
+            if (earlier.containsKey(file) && file.purpose().isLoaded()) {
                 contents.put(file, earlier.get(file));
             }
         }

@@ -58,8 +58,8 @@ class DocumentedFilesTest {
                         directory.resolve("example-" + example.number() + ".yaml"),
                         example.lines());
         if (example.isOfOrigins()) {
-            Files.writeString(directory.resolve("500.html"), "An example names this file.");
-            OriginsFile.read(file).checkAgainst(Origins.NONE);
+            // The files and folders that the examples name do not exist here.
+            assertThat(OriginsFile.read(file).rulesThatCannotMatch()).isEmpty();
         } else {
             NodesFileTest.read(file);
         }

@@ -102,7 +102,9 @@ final class GateKeysTest {
         String yaml =
                 text.replace("ORIGIN", "'" + origin.address() + "'")
                         .replace("AUTH", service.address().toString());
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)).routes();
+        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        origins.checkAgainst(Origins.NONE);
+        return origins.routes();
     }
 
     /** Parses the given routes, followed by a catch-all route with the given settings. */
@@ -811,7 +813,7 @@ final class GateKeysTest {
             quoteCharacter = '`',
             value = {
                 "error-page: token|must be a file named *.html",
-                "error-page: missing.html|there is no file",
+                "error-page: missing.html|no such file",
                 "error-page: large.html|not be larger than 256KiB",
                 "error-page: { 200: large.html }|must be an error status",
                 "respond: ok|must be a status between 200 and 599",

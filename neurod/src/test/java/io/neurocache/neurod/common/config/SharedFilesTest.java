@@ -35,7 +35,8 @@ final class SharedFilesTest {
     private String errors(String text, Object file) {
         ConfigErrors errors = new ConfigErrors();
         OriginsFile.parseShared(
-                text.replace("FILE", file.toString()), new SharedFiles(List.of(known)), errors);
+                text.replace("FILE", file.toString()).replace("KNOWN", known.toString()), new SharedFiles(List.of(known)), errors);
+        errors.rejectFiles(errors.files, SiteFiles.NONE);
         try {
             errors.throwIfAny();
             return "";
@@ -51,15 +52,16 @@ final class SharedFilesTest {
                 "origins: [{ pattern: a, origin: 1, error-page: { 502: 'FILE' } }]",
                 "sites: { a: { origin: 1, routes: [{ path: /a, error-page: 'FILE' }] } }",
                 "sites: { a: { origin: 1, cert: 'FILE' } }",
-                "sites: { a: { origin: 1, key: 'FILE' } }",
+                "sites: { a: { origin: 1, cert: KNOWN/a.pem, key: 'FILE' } }",
                 "sites: { a: { origin: 1, client-ca: 'FILE' } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { ca: 'FILE' } } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { pin: 'FILE' } } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { cert: 'FILE' } } }",
-                "sites: { a: { origin: 'https://b', origin-tls: { key: 'FILE' } } }",
+                "sites: { a: { origin: 'https://b', origin-tls: { cert: KNOWN/a.pem, key: 'FILE' } } }",
                 "sites: { a: { origin: 1, forward-auth: { url: 'https://b', origin-tls: { ca:"
                         + " 'FILE' } } } }",
                 "sites: { a: { origin: 'https://b/c', s3-region: d, s3-credentials: 'FILE' } }",
+                "sites: { a: { origin: 1, deny: 'FILE' } }",
                 "{ sites: { a: 1 }, acme: { email: a@b, ca: 'FILE' } }"
             })
     void rejectsFilesOutsideTheKnownDirectories(String text) throws IOException {
@@ -102,10 +104,12 @@ final class SharedFilesTest {
 
         site.file(
                 "key",
+                NamedFile.Purpose.CREDENTIALS,
                 file -> {
                     throw new AccessDeniedException(file.toString());
                 });
 
+        errors.rejectFiles(errors.files, SiteFiles.NONE);
         assertThatThrownBy(errors::throwIfAny).hasMessageContaining("permission denied (" + secret);
     }
 

@@ -79,6 +79,7 @@ final class SitesReaderTest {
     private List<String> errors(String text) throws Exception {
         ConfigErrors errors = new ConfigErrors();
         OriginsFile.read(write(text), errors);
+        errors.rejectFiles(errors.files, SiteFiles.NONE);
         return assertThrows(ConfigException.class, errors::throwIfAny).errors().stream()
                 .map(error -> error.replace(directory + "/", ""))
                 .toList();
@@ -502,7 +503,7 @@ final class SitesReaderTest {
                 "rewrite: https://a/|must be a path, such as /new/**",
                 "preset: joomla|must be wordpress, drupal, mediawiki, ghost, django, nextjs, astro",
                 "preset: magento|Magento requires ESI, which is not supported; must be wordpress",
-                "deny: example.com|must be an IP address or a CIDR range",
+                "deny: example.com|must be an IP address, a CIDR range, or the path",
             })
     void rejectsInvalidRules(String rule, String message) throws Exception {
         List<String> errors = errors("sites: [{ hosts: a, origin: 'http://b', " + rule + " }]");
@@ -692,7 +693,7 @@ final class SitesReaderTest {
                 "sites: [{ hosts: a, origin: 'http://b', s3-region: x, s3-credentials: f }]|the"
                         + " origin must name the bucket: https://HOST/BUCKET",
                 "sites: [{ hosts: a, origin: 'http://b/c', s3-region: x, s3-credentials: f"
-                        + " }]|cannot read ",
+                        + " }]|no such file ",
                 "sites: { https://a.example: http://b }|host \"https://a.example\": must be a host"
                         + " name without a scheme or path",
                 "sites: { a.example: b }|a.example \"b\": an origin must be http://HOST",
