@@ -425,13 +425,7 @@ final class NeurodProcess implements AutoCloseable {
     /** Runs neuroctl with these variables, and returns what it prints. */
     String neuroctl(Map<String, String> variables, int exitCode, String... arguments)
             throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
-        command.addAll(
-                List.of("@../bin/neuroctl.options", "-cp", System.getProperty("java.class.path")));
-        command.add("io.neurocache.neuroctl.Neuroctl");
-        command.addAll(List.of(arguments));
-
+        List<String> command = PackagedNeuroctl.command(arguments);
         ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
         builder.environment().put("XDG_STATE_HOME", STATE_HOME.toString());
         builder.environment().putAll(variables);

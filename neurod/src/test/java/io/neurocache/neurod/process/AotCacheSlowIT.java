@@ -9,14 +9,12 @@ import io.neurocache.testing.Subprocess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code bin/make-aot-cache} on a copy of the release. */
-@Tag("long")
-class AotCacheIT {
+class AotCacheSlowIT {
     @TempDir private Path release;
 
     @Test
