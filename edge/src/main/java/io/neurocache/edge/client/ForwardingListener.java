@@ -1,5 +1,6 @@
 package io.neurocache.edge.client;
 
+import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
@@ -11,6 +12,22 @@ import io.neurocache.edge.http.ResponseHead;
 public interface ForwardingListener extends OriginListener {
     /** Returns the listener that receives the callbacks. */
     OriginListener next();
+
+    /** Returns a listener that shows a response's head to {@code observer} before it passes on. */
+    static OriginListener observingHead(OriginListener next, Consumer<ResponseHead> observer) {
+        return new ForwardingListener() {
+            @Override
+            public OriginListener next() {
+                return next;
+            }
+
+            @Override
+            public void head(ResponseHead head, long bodyLength) {
+                observer.accept(head);
+                next.head(head, bodyLength);
+            }
+        };
+    }
 
     @Override
     default void interim(ResponseHead head) {

@@ -209,21 +209,12 @@ public final class Poller implements CallWrapper, AutoCloseable {
         }
         return send.apply(
                 request.head(),
-                new ForwardingListener() {
-                    @Override
-                    public OriginListener next() {
-                        return listener;
+                ForwardingListener.observingHead(listener, head -> {
+                    if (head.status() == 200
+                            && MediaTypes.of(head.fields()).equals("text/html")) {
+                        fetched(contentTargets(route, CacheKey.unconditional(request.key())));
                     }
-
-                    @Override
-                    public void head(ResponseHead head, long bodyLength) {
-                        if (head.status() == 200
-                                && MediaTypes.of(head.fields()).equals("text/html")) {
-                            fetched(contentTargets(route, CacheKey.unconditional(request.key())));
-                        }
-                        listener.head(head, bodyLength);
-                    }
-                });
+                }));
     }
 
     private void fetched(List<PollTarget> targets) {

@@ -100,18 +100,7 @@ public final class VanishedFiles implements CallWrapper, AutoCloseable {
         }
         return send.apply(
                 request.head(),
-                new ForwardingListener() {
-                    @Override
-                    public OriginListener next() {
-                        return listener;
-                    }
-
-                    @Override
-                    public void head(ResponseHead head, long bodyLength) {
-                        responded(request, head);
-                        listener.head(head, bodyLength);
-                    }
-                });
+                ForwardingListener.observingHead(listener, head -> responded(request, head)));
     }
 
     private void responded(Request request, ResponseHead response) {
