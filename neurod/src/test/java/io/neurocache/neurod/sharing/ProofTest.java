@@ -264,6 +264,35 @@ class ProofTest {
     }
 
     @Test
+    void theVisitorWhoConfirmsAPageKeepsTheParametersOfARewrite() throws Exception {
+        start(GENERIC + ", routes: [{ path: /p, rewrite: '/index.php?page=p' }]");
+        answer = request -> page("", request.target() + " @");
+        assertThat(visit(4)).allMatch(page -> page.contains("?page=p"));
+    }
+
+    @Test
+    void readersFromACampaignKeepTheNodesOwnPageOutOfTheCache() throws Exception {
+        start(GENERIC);
+        answer = ProofTest::byCountry;
+        visit(4, ENGLISH);
+        for (int round = 0; round < 12; round++) {
+            rig.pass(Duration.ofMinutes(1));
+            visit(1, "Accept-Language", "en", "X-Forwarded-For", "192.0.2.1");
+            assertThat(rig.get("/p?utm_source=ad", ENGLISH).body()).contains("49 euros");
+        }
+    }
+
+    @Test
+    void anObservedSiteIsNotBlamedForTheParametersOfACampaign() throws Exception {
+        start(GENERIC + ", observe: on");
+        answer = request -> page("", request.target());
+        for (int click = 0; click < 5; click++) {
+            get(1, "/p?fbclid=" + click);
+        }
+        assertThat(rig.edge().pageProblems()).isEmpty();
+    }
+
+    @Test
     void visitsFromACampaignDoNotHideWhereAPageDiffers() throws Exception {
         start("preset: generic");
         answer = request -> page("", request.target() + " csrf=abcdefgh@");

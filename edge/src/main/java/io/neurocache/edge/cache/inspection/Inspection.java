@@ -105,9 +105,14 @@ final class Inspection {
         this.startNanos = inspector.clock.nanoTime();
     }
 
-    /** Returns whether the origin gets another query than the node's, such as a campaign's. */
+    /**
+     * Returns whether the origin gets another query than the node's, such as a campaign's. That
+     * cannot be told after a rewrite, which may have added parameters.
+     */
     private boolean hasOtherQuery() {
-        return !hasQueryOfKey && !queryOf(request.head().target()).equals(queryOf(url().target()));
+        return !hasQueryOfKey
+                && route.rewrite() == null
+                && !queryOf(request.head().target()).equals(queryOf(url().target()));
     }
 
     private static String queryOf(String url) {
@@ -437,7 +442,7 @@ final class Inspection {
         // A page for another query, or from before the node's answer, may differ for that reason.
         if (sample.render() instanceof Exact
                 && (hasOtherQuery() || history.isAnsweredAfter(key, startNanos))
-                && history.contradicts(key, sample.render())) {
+                && (route.isObserved() || history.setsAside(key, sample.render()))) {
             return;
         }
         boolean isReader =

@@ -77,8 +77,11 @@ public final class PageText {
     private static final Pattern SINGLE_VALUE = Pattern.compile("[\\w+/=.%-]++");
 
     /** These identify a response or a hop, like the headers that are harmless in a request. */
-    private static final List<String> RESPONSE_IDS =
-            List.of("ETag", "CF-Ray", "Rndr-Id", "X-Amz-Id-2", "X-Served-By");
+    private static final Pattern RESPONSE_ID =
+            Pattern.compile(
+                    "(?i)ETag|CF-Ray|Akamai-GRN|X-Amz-Id-2|X-(?:Served|Seen)-By|X-Platform-Server"
+                            + "|(?:X-)?Trace(?:response)?|SPRequestGuid|.*(?:req|trans|transaction"
+                            + "|unique|context|apigw|upload|rndr|eagle)-?id");
 
     private final List<String> sessions;
 
@@ -129,7 +132,7 @@ public final class PageText {
         return SECRET_NAME.matcher(name).find()
                 || sessions.stream().anyMatch(value::contains)
                 || (SINGLE_VALUE.matcher(value).matches()
-                        && !Tokens.isAmong(name, RESPONSE_IDS)
+                        && !RESPONSE_ID.matcher(name).matches()
                         && Credentials.isCredential(new Field(name, value)));
     }
 

@@ -212,12 +212,21 @@ final class RenderHistory {
         return doubt != null && doubt.answer != null && doubt.verdict.equals(Label.NONE);
     }
 
-    /** Returns whether a visitor's render differs from the node's answer that is in doubt. */
-    synchronized boolean contradicts(String key, Render render) {
+    /**
+     * Returns whether a render that may differ for a harmless reason does differ from the node's
+     * answer that is in doubt. It then refutes nothing, but does end a run of agreeing readers.
+     */
+    synchronized boolean setsAside(String key, Render render) {
         Doubt doubt = doubts.get(key);
-        Render answer =
-                doubt == null ? null : doubt.answer == null ? doubt.refuted : doubt.answer.render;
-        return answer != null && !render.matches(answer);
+        if (doubt == null) {
+            return false;
+        }
+        Render answer = doubt.answer == null ? doubt.refuted : doubt.answer.render;
+        boolean differs = answer != null && !render.matches(answer);
+        if (differs) {
+            doubt.agreements = 0;
+        }
+        return differs;
     }
 
     /** Returns whether the node's last rejected answer arrived after the given monotonic time. */
@@ -314,7 +323,6 @@ final class RenderHistory {
             return sample.defect;
         }
         if (doubt.refuted != null && sample.render instanceof Exact) {
-            doubt.agreements = sample.render.matches(doubt.refuted) ? doubt.agreements : 0;
             doubt.refuted = sample.render;
             doubt.verdict = Label.of(Reason.UNLIKE_VISITORS).with(doubt.verdict.difference());
         }

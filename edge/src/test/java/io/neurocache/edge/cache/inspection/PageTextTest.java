@@ -95,6 +95,8 @@ class PageTextTest {
                     false | Text               | X-Basket: 7f3a9c1e5b2d@
                     false | Text               | X-Customer: @
                     true  | Text               | X-Request-Id: 7f3a9c1e5b2d@
+                    true  | Text               | X-Amz-Apigw-Id: 7f3a9c1e5b2d@
+                    true  | Text               | Traceresponse: 7f3a9c1e5b2d@
                     true  | Text               | CF-Ray: 7f3a9c1e5b2d@-FRA
                     true  | Text               | ETag: W/"7f3a9c1e5b2d@"
                     true  | Text               | Report-To: {"url":"/r?s=7f3a9c1e5b2d@"}
