@@ -156,7 +156,7 @@ public final class Poller implements CallWrapper, AutoCloseable {
             contentTargets(each.source).forEach(target -> watch(target, /* isLate= */ true));
         }
         // The state of other watches is kept, because their routes may come back.
-        if (saved.size() > Routes.MAX_ROUTES) {
+        if (saved.size() > Routes.MAX_SITES) {
             saved.keySet().retainAll(watches.keySet());
         }
     }

@@ -10,8 +10,10 @@ import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginSite;
 import io.neurocache.edge.model.exchange.Purpose;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -29,8 +31,12 @@ final class Origins {
             this(address, group.site(), group.healthPath());
         }
 
-        boolean isBy(OriginGroup group) {
-            return group.addresses().contains(address) && equals(new Use(group, address));
+        static Set<Use> allOf(List<OriginGroup> groups) {
+            Set<Use> uses = new HashSet<>();
+            for (OriginGroup group : groups) {
+                group.addresses().forEach(address -> uses.add(new Use(group, address)));
+            }
+            return uses;
         }
 
         /**
@@ -38,7 +44,8 @@ final class Origins {
          */
         @Override
         public int hashCode() {
-            return 31 * address.hashCode() + site.healthHost().hashCode();
+            return 31 * (31 * address.hashCode() + site.name().hashCode())
+                    + site.healthHost().hashCode();
         }
     }
 
@@ -51,6 +58,9 @@ final class Origins {
 
     /** The groups that were configured at the time of the previous sweep. */
     private volatile List<OriginGroup> previous = List.of();
+
+    /** The origins of the {@link #previous} groups. */
+    private volatile Set<Use> previousUses = Set.of();
 
     /** Creates a registry that runs {@code onAdded} after adding an origin. */
     Origins(OriginOptions.Health rules, HostResolver names, Ticker ticker, Runnable onAdded) {
@@ -128,15 +138,17 @@ final class Origins {
      * settings had failed, which can take as long as its timeout.
      */
     void sweep(List<OriginGroup> configured, Consumer<Origin> kept) {
-        List<OriginGroup> replaced = previous.equals(configured) ? List.of() : previous;
+        Set<Use> before = previousUses;
+        Set<Use> now = previous.equals(configured) ? before : Use.allOf(configured);
         previous = configured;
+        previousUses = now;
         origins.forEach((use, origin) -> {
             boolean isUnused =
                     origin.isExpired(ticker.nanoTime())
-                            && !(origin.hasOutage() && configured.stream().anyMatch(use::isBy));
+                            && !(origin.hasOutage() && now.contains(use));
             boolean isObsolete =
-                    replaced.stream().anyMatch(use::isBy)
-                            && configured.stream().noneMatch(use::isBy)
+                    before.contains(use)
+                            && !now.contains(use)
                             && origin.servers().stream().noneMatch(OriginServer::isDown);
             if (isUnused || isObsolete) {
                 origins.remove(use);

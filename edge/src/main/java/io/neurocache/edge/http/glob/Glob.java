@@ -3,8 +3,10 @@ package io.neurocache.edge.http.glob;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.GlobAutomaton.MatchMode;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,22 +48,22 @@ public final class Glob {
 
     private final String pattern;
     private final boolean everything;
-    private final GlobAutomaton automaton;
     private final List<List<GlobElement>> alternatives;
     private final MatchMode mode;
 
     /**
-     * The automaton for loose matching, which is built lazily. A race is harmless because every
-     * thread builds an equivalent automaton.
+     * The automaton for exact matching. Like the one for loose matching, it is built lazily,
+     * because most redirects are rarely requested. A race is harmless because every thread builds
+     * an equivalent automaton.
      */
-    private volatile @Nullable GlobAutomaton loose;
+    private volatile @Nullable GlobAutomaton exact;
 
+    private volatile @Nullable GlobAutomaton loose;
     private volatile @Nullable Glob folders;
 
     private Glob(String pattern, List<List<GlobElement>> alternatives, MatchMode mode) {
         this.pattern = pattern;
         this.everything = alternatives.contains(List.of(GlobElement.ANY));
-        this.automaton = new GlobAutomaton(alternatives, MatchMode.EXACT);
         this.alternatives = alternatives;
         this.mode = mode;
     }
@@ -97,8 +99,10 @@ public final class Glob {
         Check.argument(
                 pattern.length() <= MAX_PATTERN_CHARS,
                 "a pattern must not exceed " + MAX_PATTERN_CHARS + " characters");
-        return new Glob(
-                pattern, new GlobScanner(source).scan().stream().map(parser).toList(), mode);
+        List<List<GlobElement>> alternatives =
+                new GlobScanner(source).scan().stream().map(parser).map(List::copyOf).toList();
+        GlobAutomaton.countStates(alternatives);
+        return new Glob(pattern, alternatives, mode);
     }
 
     /**
@@ -135,6 +139,10 @@ public final class Glob {
         return pattern;
     }
 
+    List<List<GlobElement>> alternatives() {
+        return alternatives;
+    }
+
     /** Returns whether the entire text matches at least one of the patterns. */
     public static boolean anyMatches(List<Glob> patterns, String text) {
         for (int index = 0; index < patterns.size(); index++) {
@@ -156,7 +164,16 @@ public final class Glob {
      */
     public boolean matches(CharSequence text, int start, int end) {
         Objects.checkFromToIndex(start, end, text.length());
-        return everything || automaton.matches(text, start, end);
+        return everything || exact().matches(text, start, end);
+    }
+
+    private GlobAutomaton exact() {
+        GlobAutomaton built = exact;
+        if (built == null) {
+            built = new GlobAutomaton(alternatives, MatchMode.EXACT);
+            exact = built;
+        }
+        return built;
     }
 
     /**
@@ -267,11 +284,33 @@ public final class Glob {
         if (everything || pattern.equals(other.pattern)) {
             return true;
         }
+        String folder = coveredFolder();
+        return folder != null && withoutSlash(other.pattern).startsWith(folder);
+    }
+
+    /** Returns {@code img/} for a pattern such as {@code /img/**}, and null for other forms. */
+    private @Nullable String coveredFolder() {
         String own = withoutSlash(pattern);
-        String folder = own.substring(0, Math.max(0, own.length() - 2));
-        return own.endsWith("/**")
-                && withoutSlash(other.pattern).startsWith(folder)
-                && !folder.matches(".*[*?\\[{\\\\].*");
+        if (!own.endsWith("/**")) {
+            return null;
+        }
+        String folder = own.substring(0, own.length() - 2);
+        return folder.chars().anyMatch(c -> "*?[{\\".indexOf(c) >= 0) ? null : folder;
+    }
+
+    /** Returns a key that is among the {@link #keysOfCovering} of each pattern that this covers. */
+    public String coverKey() {
+        return everything ? "" : Objects.requireNonNullElse(coveredFolder(), pattern);
+    }
+
+    /** Returns the {@link #coverKey} of every pattern that may {@linkplain #covers cover} this. */
+    public Set<String> keysOfCovering() {
+        Set<String> keys = new HashSet<>(List.of("", coverKey()));
+        String own = withoutSlash(pattern);
+        for (int slash = own.indexOf('/'); slash >= 0; slash = own.indexOf('/', slash + 1)) {
+            keys.add(own.substring(0, slash + 1));
+        }
+        return keys;
     }
 
     private static String withoutSlash(String pattern) {

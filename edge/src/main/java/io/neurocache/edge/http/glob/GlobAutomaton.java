@@ -81,14 +81,7 @@ final class GlobAutomaton {
     GlobAutomaton(List<List<GlobElement>> alternatives, MatchMode mode) {
         this.mode = mode;
         this.isLatin1 = alternatives.stream().flatMap(List::stream).allMatch(each -> each.isLatin1);
-        int states = alternatives.stream().mapToInt(GlobAutomaton::states).sum();
-        if (states > MAX_STATES) {
-            throw new IllegalArgumentException(
-                    "the pattern is too large: it needs "
-                            + states
-                            + " matcher states, but the limit is "
-                            + MAX_STATES);
-        }
+        int states = countStates(alternatives);
         // Transitions outside Latin-1 are too expensive to compute again for every word.
         hasSeparateWords =
                 states <= Long.SIZE
@@ -115,16 +108,64 @@ final class GlobAutomaton {
             state = place(alternative, state);
         }
         close(initial);
-        for (int c = 0; c <= OTHER; c++) {
-            advance[c] = mask(c, false);
-            stay[c] = mask(c, true);
-        }
+        fillTables();
         if (mode == MatchMode.PATH) {
             acceptBeforeSlash();
         }
         for (int at = 1; mode == MatchMode.FOLDER && at < paddedStates; at++) {
             if (elementAt[at] == GlobElement.SLASH && elementAt[at - 1] != GlobElement.ANY) {
                 set(accepting, at);
+            }
+        }
+    }
+
+    /**
+     * Returns the number of states that a pattern needs.
+     *
+     * @throws IllegalArgumentException if that exceeds {@link #MAX_STATES}
+     */
+    static int countStates(List<List<GlobElement>> alternatives) {
+        int states = alternatives.stream().mapToInt(GlobAutomaton::states).sum();
+        if (states > MAX_STATES) {
+            throw new IllegalArgumentException(
+                    "the pattern is too large: it needs "
+                            + states
+                            + " matcher states, but the limit is "
+                            + MAX_STATES);
+        }
+        return states;
+    }
+
+    /**
+     * Computes the transitions. Most characters have the same transitions as their predecessor, and
+     * then share its array.
+     */
+    private void fillTables() {
+        for (int c = 0; c <= OTHER; c++) {
+            advance[c] = new long[words];
+            stay[c] = new long[words];
+        }
+        for (int state = 0; state < elementAt.length; state++) {
+            if (elementAt[state] != GlobElement.SEGMENTS) {
+                addTransitions(state, elementAt[state]);
+            }
+        }
+        for (int c = 1; c <= OTHER; c++) {
+            advance[c] = Arrays.equals(advance[c], advance[c - 1]) ? advance[c - 1] : advance[c];
+            stay[c] = Arrays.equals(stay[c], stay[c - 1]) ? stay[c - 1] : stay[c];
+        }
+    }
+
+    private void addTransitions(int state, GlobElement element) {
+        if (mode == MatchMode.EXACT && element.character != GlobElement.WILDCARD) {
+            if (element.character <= OTHER) {
+                set(advance[element.character], state);
+            }
+            return;
+        }
+        for (int c = 0; c <= OTHER; c++) {
+            if (accepts(element.accepts, c)) {
+                set(element.isLoop ? stay[c] : advance[c], state);
             }
         }
     }
@@ -223,7 +264,7 @@ final class GlobAutomaton {
         // Fold the case first, because a few characters, such as the Kelvin sign, are case variants
         // of ASCII letters.
         int same = mode == MatchMode.EXACT ? c : lower(c);
-        return isLatin1 ? advance[Math.min(same, OTHER)] : mask(c, false);
+        return isLatin1 ? advance[Math.min(same, OTHER)] : mask(c);
     }
 
     private long[] back(int c) {
@@ -290,15 +331,11 @@ final class GlobAutomaton {
         return next + 1;
     }
 
-    /**
-     * Returns the set of states that accept a character. The set contains only looping states if
-     * {@code ofLoops} is true, and only non-looping states otherwise.
-     */
-    private long[] mask(int character, boolean ofLoops) {
+    /** Returns the set of states that a character advances. */
+    private long[] mask(int character) {
         long[] mask = new long[words];
         for (int state = 0; state < elementAt.length; state++) {
-            if (elementAt[state].isLoop == ofLoops
-                    && accepts(elementAt[state].accepts, character)) {
+            if (!elementAt[state].isLoop && accepts(elementAt[state].accepts, character)) {
                 set(mask, state);
             }
         }
@@ -315,7 +352,7 @@ final class GlobAutomaton {
                                 || element.test(Character.toUpperCase(character))));
     }
 
-    private static int lower(int character) {
+    static int lower(int character) {
         return Character.toLowerCase(Character.toUpperCase(character));
     }
 

@@ -3,14 +3,22 @@ package io.neurocache.edge.http.glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * A single element of a glob pattern after brace expansion, such as a literal character, a
  * character class or a wildcard. {@link GlobAutomaton} builds its states from these elements.
  */
 final class GlobElement {
-    static final GlobElement SLASH = new GlobElement(c -> c == '/', false, true);
-    static final GlobElement DOT = new GlobElement(c -> c == '.', false, true);
+    /** The {@link #character} of an element that is not a literal. */
+    static final int WILDCARD = -1;
+
+    /** The literals up to U+00FF, which all patterns share. */
+    private static final List<GlobElement> LATIN_1 =
+            IntStream.rangeClosed(0, 0xff).mapToObj(GlobElement::new).toList();
+
+    static final GlobElement SLASH = literal('/');
+    static final GlobElement DOT = literal('.');
     static final GlobElement ANY_BUT_SLASH = new GlobElement(c -> c != '/', false, true);
 
     /** Matches zero or more characters within a single path segment. */
@@ -27,6 +35,9 @@ final class GlobElement {
 
     final IntPredicate accepts;
 
+    /** The only character that this element accepts, or {@link #WILDCARD}. */
+    final int character;
+
     /** Whether this element matches any number of characters rather than exactly one. */
     final boolean isLoop;
 
@@ -37,14 +48,18 @@ final class GlobElement {
         this.accepts = accepts;
         this.isLoop = isLoop;
         this.isLatin1 = isLatin1;
+        this.character = WILDCARD;
+    }
+
+    private GlobElement(int character) {
+        this.accepts = c -> c == character;
+        this.isLoop = false;
+        this.isLatin1 = character <= 0xff;
+        this.character = character;
     }
 
     static GlobElement literal(int character) {
-        return switch (character) {
-            case '/' -> SLASH;
-            case '.' -> DOT;
-            default -> new GlobElement(c -> c == character, false, character <= 0xff);
-        };
+        return character < LATIN_1.size() ? LATIN_1.get(character) : new GlobElement(character);
     }
 
     /**

@@ -73,14 +73,18 @@ final class GlobScanner {
     private List<List<GlobElement>> sequence(int depth) {
         List<List<GlobElement>> expanded = List.of(new ArrayList<>());
         while (at < pattern.length() && peek() != '}' && (peek() != ',' || depth == 0)) {
-            List<List<GlobElement>> choices =
-                    peek() == '{' ? group(depth + 1) : List.of(List.of(element()));
+            if (peek() != '{') {
+                GlobElement element = element();
+                expanded.forEach(head -> head.add(element));
+                continue;
+            }
+            List<List<GlobElement>> choices = group(depth + 1);
             checkCount(expanded.size() * choices.size());
             List<List<GlobElement>> longer = new ArrayList<>();
             for (List<GlobElement> head : expanded) {
                 for (List<GlobElement> tail : choices) {
                     // Reuse the list when there is only one choice, because copying it for every
-                    // character would take quadratic time.
+                    // group would take quadratic time.
                     longer.add(choices.size() == 1 ? head : new ArrayList<>(head));
                     longer.getLast().addAll(tail);
                 }

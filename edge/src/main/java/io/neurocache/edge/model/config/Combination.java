@@ -7,9 +7,12 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.KeyFields;
 import io.neurocache.edge.http.rules.StorePolicy.SetCookie;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -206,18 +209,22 @@ final class Combination {
      * request can match several paths of the same route.
      */
     <T> List<T> all(RouteKey<T> key) {
-        return deciders(key).stream()
+        List<Matched> deciders = deciders(key);
+        if (deciders.isEmpty()) {
+            return List.of();
+        }
+        return deciders.stream()
                 .map(each -> Objects.requireNonNull(each.rule.find(key)))
                 .distinct()
                 .toList();
     }
 
     <T> @Nullable T find(RouteKey<T> key) {
-        List<T> values = all(key);
-        if (values.isEmpty()) {
+        List<Matched> deciders = deciders(key);
+        if (deciders.isEmpty()) {
             return isForDirectory() ? DirectorySettings.find(key) : null;
         }
-        return values.getFirst();
+        return deciders.getFirst().rule.find(key);
     }
 
     /**
@@ -226,11 +233,16 @@ final class Combination {
      */
     List<Route.Applied> applied() {
         List<Route.Applied> applied = new ArrayList<>();
+        Map<RouteKey<?>, Set<Matched>> byKey = new HashMap<>();
         for (Matched each : matched) {
-            List<RouteKey<?>> keys =
-                    each.rule.keys().stream().filter(key -> deciders(key).contains(each)).toList();
+            List<RouteKey<?>> keys = new ArrayList<>();
+            for (RouteKey<?> key : each.rule.keys()) {
+                if (byKey.computeIfAbsent(key, _ -> new HashSet<>(deciders(key))).contains(each)) {
+                    keys.add(key);
+                }
+            }
             if (!keys.isEmpty() || each.match.isAtLeast(Match.LITERAL)) {
-                applied.add(new Route.Applied(each.rule, keys));
+                applied.add(new Route.Applied(each.rule, List.copyOf(keys)));
             }
         }
         return List.copyOf(applied);
@@ -343,6 +355,9 @@ final class Combination {
     }
 
     private List<Matched> deciders(RouteKey<?> key) {
+        if (!isSetByAnyRule(key)) {
+            return List.of();
+        }
         List<Matched> deciders = new ArrayList<>();
         boolean skipsPresets = false;
         for (Matched each : matched) {
@@ -355,13 +370,33 @@ final class Combination {
             }
             boolean lifts = each.match == Match.CERTAIN && each.rule.lifts(key);
             skipsPresets |= lifts;
-            if ((lifts && !isPreset)
-                    || each.rule.keys().stream()
-                            .anyMatch(own -> own.hides(key) && sets(each, own))) {
+            if ((lifts && !isPreset) || hides(each, key)) {
                 break;
             }
         }
         return deciders;
+    }
+
+    private boolean isSetByAnyRule(RouteKey<?> key) {
+        for (Matched each : matched) {
+            if (each.rule.has(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a rule keeps all later rules from setting a key. */
+    private boolean hides(Matched each, RouteKey<?> key) {
+        if (each.rule.equals(matched.getLast().rule)) {
+            return false;
+        }
+        for (RouteKey<?> own : each.rule.keys()) {
+            if (own.hides(key) && sets(each, own)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean sets(Matched each, RouteKey<?> key) {

@@ -13,4 +13,9 @@ public record LocalState(ToIntFunction<String> series, LearnedCookies cookies) {
 
     /** The default for routes that have been parsed but are not yet in use on a node. */
     static final LocalState NONE = new LocalState(_ -> 0, new LearnedCookies());
+
+    /** Returns a copy of this state under which every route uses the counters of the given name. */
+    LocalState countingAs(String name) {
+        return new LocalState(_ -> series.applyAsInt(name), cookies);
+    }
 }

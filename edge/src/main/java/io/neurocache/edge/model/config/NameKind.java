@@ -40,6 +40,9 @@ public enum NameKind implements Flaw.Finder {
     private static final String ONE_ALTERNATIVE = "\\{[^{}" + OR + "]*+}";
     private static final String ESCAPE = "escape it with a backslash if you mean it";
 
+    /** Matches the usual path of a redirect, which has no sign of a flaw and needs no search. */
+    private static final Pattern PLAIN_PATH = Pattern.compile("(?:/[\\w%-][\\w%.-]*+)++/?");
+
     private static final List<Sign> OF_PATTERN =
             List.of(
                     new Sign(
@@ -251,6 +254,9 @@ public enum NameKind implements Flaw.Finder {
 
     @Override
     public Optional<Flaw> find(String text) {
+        if (this == PATH && PLAIN_PATH.matcher(text).matches()) {
+            return Optional.empty();
+        }
         String outline = GlobOutline.of(text);
         return mostSerious(
                 signs().filter(sign -> sign.text.matcher(outline).find()).map(Sign::flaw));

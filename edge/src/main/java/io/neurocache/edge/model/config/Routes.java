@@ -10,6 +10,7 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,11 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are thread-safe. Reloading the configuration replaces the whole table.
  */
 public final class Routes {
-    /**
-     * The maximum number of rules. The number is limited because every request is matched against a
-     * rule list in linear time.
-     */
-    public static final int MAX_ROUTES = 1000;
+    /** The maximum number of sites in a configuration. */
+    public static final int MAX_SITES = 2_000;
 
     public static final int MAX_TRUSTED_PROXIES = 64;
 
@@ -60,12 +58,20 @@ public final class Routes {
     private final List<AddressRange> trustedProxies;
     private final HostMap<RuleList> ofSites;
     private final RuleList general;
-    private final List<Listed> all;
+
+    /** The rules for objects under /cache/, which have no host. */
+    private final RuleList ofObjects;
+
+    private final int siteCount;
+    private final Set<OriginAddress> origins;
     private final boolean sitesHaveListeners;
     private final boolean areUploadsPrivate;
 
     /** The key normalizers from earlier configurations, grouped by {@link KeyRule#host}. */
     private final Map<String, Set<KeyNormalizer>> former;
+
+    /** The result of {@link #all}, which merely checking a file does not need. */
+    private volatile @Nullable List<Listed> all;
 
     /**
      * A rule together with the hosts that it applies to.
@@ -87,36 +93,41 @@ public final class Routes {
      * @param list the general rules
      * @param trustedProxies the addresses of the reverse proxies whose {@code X-Forwarded-*}
      *     headers are trusted
-     * @throws IllegalArgumentException if there are more than {@link #MAX_ROUTES} rules in total
      */
     public Routes(HostMap<Site> sites, List<Rule> list, List<AddressRange> trustedProxies) {
-        this(sites, list, trustedProxies, false, false, LocalState.NONE);
+        this(
+                sites,
+                sites.map(Routes::rulesOf),
+                new RuleList(List.copyOf(list), List.of(), LocalState.NONE),
+                trustedProxies,
+                false,
+                false);
+    }
+
+    private static RuleList rulesOf(Site site) {
+        return new RuleList(site.rules(), site.hosts(), LocalState.NONE);
     }
 
     private Routes(
             HostMap<Site> sites,
-            List<Rule> list,
+            HostMap<RuleList> ofSites,
+            RuleList general,
             List<AddressRange> trustedProxies,
             boolean sitesHaveListeners,
-            boolean areUploadsPrivate,
-            LocalState local) {
-        long configured =
-                sites.values().stream()
-                        .flatMap(site -> site.rules().stream())
-                        .filter(rule -> !rule.source().isRecognized())
-                        .count();
-        if (configured + list.size() > MAX_ROUTES) {
-            throw new IllegalArgumentException(
-                    "there must not be more than " + MAX_ROUTES + " routes");
-        }
+            boolean areUploadsPrivate) {
         this.sites = sites;
         this.trustedProxies = List.copyOf(trustedProxies);
-        this.general = new RuleList(List.copyOf(list), List.of(), local);
-        List<Listed> listed = new ArrayList<>();
-        this.ofSites = sites.map(site -> new RuleList(site.rules(), site.hosts(), local));
-        ofSites.values().forEach(rules -> listed.addAll(rules.listed()));
-        listed.addAll(general.listed());
-        this.all = List.copyOf(listed);
+        this.general = general;
+        this.ofSites = ofSites;
+        Site any = general.rules.isEmpty() ? sites.find(HostMap.ANY) : null;
+        this.ofObjects =
+                any != null && any.servesObjects()
+                        ? Objects.requireNonNull(ofSites.find(HostMap.ANY))
+                        : general;
+        this.siteCount = ofSites.values().size();
+        Set<OriginAddress> named = new LinkedHashSet<>();
+        rules().forEach(rule -> named.addAll(rule.get(RouteKey.ORIGIN, List.of())));
+        this.origins = Collections.unmodifiableSet(named);
         this.sitesHaveListeners = sitesHaveListeners;
         this.areUploadsPrivate = areUploadsPrivate;
         this.former = Map.of();
@@ -131,7 +142,9 @@ public final class Routes {
         this.trustedProxies = routes.trustedProxies;
         this.ofSites = routes.ofSites;
         this.general = routes.general;
-        this.all = routes.all;
+        this.ofObjects = routes.ofObjects;
+        this.siteCount = routes.siteCount;
+        this.origins = routes.origins;
         this.sitesHaveListeners = sitesHaveListeners;
         this.areUploadsPrivate = areUploadsPrivate;
         this.former = former;
@@ -167,7 +180,7 @@ public final class Routes {
      * "*"}.
      */
     public boolean objectsUseSite() {
-        return !of("").equals(general);
+        return !ofObjects.equals(general);
     }
 
     /**
@@ -184,8 +197,14 @@ public final class Routes {
 
     /** Returns every way in which these routes may normalize a URL to form its cache key. */
     public List<KeyRule> keyRules() {
-        List<KeyRule> rules = new ArrayList<>(general.keyRules(""));
-        ofSites.hosts().forEach(host -> rules.addAll(of(host).keyRules(host)));
+        List<KeyRule> rules = new ArrayList<>(general.keyRules());
+        ofSites.map(RuleList::keyRules)
+                .byHost()
+                .forEach((host, ofSite) -> {
+                    for (KeyRule rule : ofSite) {
+                        rules.add(new KeyRule(host, rule.version(), rule.normalizer()));
+                    }
+                });
         return rules;
     }
 
@@ -228,12 +247,12 @@ public final class Routes {
      */
     public int revision(String host) {
         RuleList rules = ofSites.find(host);
-        return (rules == null ? general : rules).revision;
+        return (rules == null ? general : rules).index.revision;
     }
 
     /** Returns whether exactly one site is configured, so that commands need not name it. */
     public boolean hasOneSite() {
-        return sites.values().size() == 1;
+        return siteCount == 1;
     }
 
     /** Returns the general rules. */
@@ -242,27 +261,60 @@ public final class Routes {
     }
 
     /** Returns the rules of all sites, followed by the general rules. */
+    public List<Rule> rules() {
+        return lists().flatMap(each -> each.rules.stream()).toList();
+    }
+
+    /**
+     * Returns the {@link #rules} with their routes. A site's rules that only redirect are left out,
+     * because there can be thousands, and all their other settings come from broader rules.
+     */
     public List<Listed> all() {
-        return all;
+        List<Listed> known = all;
+        if (known == null) {
+            known = lists().flatMap(each -> each.listed().stream()).toList();
+            all = known;
+        }
+        return known;
+    }
+
+    /** Returns the part of {@link #all} that applies to a host. */
+    public List<Listed> allOf(String host) {
+        return of(host).listed();
+    }
+
+    private Stream<RuleList> lists() {
+        return Stream.concat(ofSites.values().stream(), Stream.of(general));
     }
 
     /** Returns a copy of this table for use by the node that has the given state. */
     public Routes withLocalState(LocalState local) {
-        return new Routes(
-                sites, list(), trustedProxies, sitesHaveListeners, areUploadsPrivate, local);
+        var copy =
+                new Routes(
+                        sites,
+                        ofSites.map(rules -> rules.withLocalState(local)),
+                        general.withLocalState(local),
+                        trustedProxies,
+                        sitesHaveListeners,
+                        areUploadsPrivate);
+        // Create the routes now, so that they get their traffic counters in the order of the file,
+        // and no event loop has to create them.
+        copy.all();
+        return copy;
     }
 
     /**
      * Returns a copy of this table in which each site has been replaced by the function's result.
      */
     public Routes withSites(UnaryOperator<Site> change) {
+        HostMap<Site> changed = sites.map(change::apply);
         return new Routes(
-                sites.map(change::apply),
-                list(),
+                changed,
+                changed.map(Routes::rulesOf),
+                general.withLocalState(LocalState.NONE),
                 trustedProxies,
                 sitesHaveListeners,
-                areUploadsPrivate,
-                LocalState.NONE);
+                areUploadsPrivate);
     }
 
     /** Returns the hosts, including wildcards, of the sites that have {@code observe: on}. */
@@ -273,8 +325,13 @@ public final class Routes {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns the origins that the rules name, in their order. */
+    public Set<OriginAddress> origins() {
+        return origins;
+    }
+
     public List<OriginGroup> originGroups() {
-        return all.stream()
+        return all().stream()
                 .map(Listed::route)
                 .filter(route -> !route.origins().isEmpty())
                 .map(Route::originGroup)
@@ -295,7 +352,7 @@ public final class Routes {
      * when-partitioned: fail}.
      */
     public boolean failsWhenPartitioned() {
-        return all.stream()
+        return all().stream()
                 .map(Listed::route)
                 .filter(route -> !route.origins().isEmpty())
                 .map(route -> route.get(RouteKey.WHEN_PARTITIONED))
@@ -343,8 +400,8 @@ public final class Routes {
 
     /**
      * Returns the route for a request, or null if no matching rule provides an origin, redirect or
-     * fixed response. Matching takes linear time, and does not allocate for ordinary requests and
-     * patterns of up to 64 states.
+     * fixed response. Matching skips the rules for other paths, and does not allocate for ordinary
+     * requests and patterns of up to 64 states.
      *
      * @param host the value of the Host header, with or without a port. It is empty if the header
      *     is missing or the request is for an object under /cache/.
@@ -376,10 +433,7 @@ public final class Routes {
         Route route = match(host, path, plain);
         boolean isOwn =
                 (route != null && !route.access().signatures().isEmpty())
-                        || of(host).rules.stream()
-                                .map(rule -> rule.find(RouteKey.SIGNED_URLS))
-                                .filter(Objects::nonNull)
-                                .distinct()
+                        || of(host).index.signers.stream()
                                 .anyMatch(keys -> keys.haveSigned(request.authority(), token));
         return isOwn ? plain : request;
     }
@@ -405,12 +459,11 @@ public final class Routes {
         // Also check the rules for subpaths of the request's path and of the destination, because
         // either path may be a directory whose contents are affected.
         Stream<Route> below =
-                all.stream()
+                allOf(host).stream()
                         .filter(each ->
                                 Stream.of(from, to)
                                         .anyMatch(path ->
                                                 each.rule.isBelow(host, path, request, client)))
-                        .filter(each -> of(host).rules.contains(each.rule))
                         .map(Listed::route);
         Route written = match(host, to, request, client);
         return written != null
@@ -425,7 +478,7 @@ public final class Routes {
      * given address.
      */
     public boolean mayPurgeAll(InetAddress client) {
-        return all.stream()
+        return all().stream()
                 .filter(each -> each.rule.has(RouteKey.ORIGIN))
                 .allMatch(each ->
                         AddressRange.anyContains(each.route.get(RouteKey.PURGE_FROM), client));
@@ -436,20 +489,16 @@ public final class Routes {
      * assumed for URL keys.
      */
     public boolean mayHaveOrigin(String key) {
-        String path = UrlPath.of(key).literal();
         return CacheKey.isPage(key)
-                || of("").rules.stream()
-                        .anyMatch(rule ->
-                                rule.has(RouteKey.ORIGIN)
-                                        && rule.conditions().allowHost("")
-                                        && rule.pattern().matches(path));
+                || ofObjects.index.matchingLiterally("", UrlPath.of(key)).stream()
+                        .anyMatch(rule -> rule.has(RouteKey.ORIGIN));
     }
 
     public long longestStaleNanos() {
         var keys = List.of(RouteKey.STALE_WHEN_PARTITIONED, RouteKey.WHEN_PARTITIONED);
         Predicate<Rule> decides =
                 rule -> keys.stream().anyMatch(key -> rule.has(key) || rule.lifts(key));
-        return all.stream()
+        return all().stream()
                 .filter(each -> each.rule.has(RouteKey.ORIGIN) || decides.test(each.rule))
                 .mapToLong(each -> each.route.staleWhenPartitionedNanos())
                 .max()
@@ -458,13 +507,8 @@ public final class Routes {
 
     private RuleList of(String host) {
         RuleList ofSite = ofSites.find(host);
-        if (ofSite != null) {
-            return ofSite;
-        }
-        // Requests for objects under /cache/ have no host, so the lookup above does not find the
-        // catch-all site for them.
-        Site any = list().isEmpty() ? sites.find(HostMap.ANY) : null;
-        return any != null && any.servesObjects() ? of(HostMap.ANY) : general;
+        // The lookup does not find the catch-all site for the empty host of an object.
+        return ofSite == null ? ofObjects : ofSite;
     }
 
     /**

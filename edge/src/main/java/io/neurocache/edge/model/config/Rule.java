@@ -24,6 +24,7 @@ public final class Rule {
     private final Conditions conditions;
     private final Source source;
     private final Map<RouteKey<?>, Object> values;
+    private final List<RouteKey<?>> keys;
 
     /**
      * Whether this rule's restrictions apply only to its own path, and not to the paths below it.
@@ -98,6 +99,7 @@ public final class Rule {
         this.conditions = conditions;
         this.source = source;
         this.values = values;
+        this.keys = List.copyOf(values.keySet());
         this.redirect = find(RouteKey.REDIRECT);
         this.restricts = keys().stream().anyMatch(this::isRestriction);
         this.opens =
@@ -124,6 +126,11 @@ public final class Rule {
     /** Returns a copy of this rule whose restrictions do not extend to subpaths. */
     public Rule exact() {
         return new Rule(pattern, conditions, source, values, true);
+    }
+
+    /** Returns a copy of this rule that is defined in another place. */
+    public Rule from(Source place) {
+        return new Rule(pattern, conditions, place, values, isExact);
     }
 
     public boolean isExact() {
@@ -172,7 +179,7 @@ public final class Rule {
 
     /** Returns the keys that this rule sets, in the order in which they appear in the file. */
     public List<RouteKey<?>> keys() {
-        return List.copyOf(values.keySet());
+        return keys;
     }
 
     /** Returns whether this rule sets the given key. */
@@ -288,6 +295,28 @@ public final class Rule {
     public boolean hides(Rule later, RouteKey<?> key) {
         return values.keySet().stream()
                 .anyMatch(own -> key.equals(RouteKey.LIFT) ? later.lifts(own) : own.hides(key));
+    }
+
+    /** Returns whether any of this rule's settings is a {@linkplain #isRestriction restriction}. */
+    boolean restricts() {
+        return restricts;
+    }
+
+    /** Returns whether this rule is one of a site's routes, and sets nothing but a redirect. */
+    boolean onlyRedirects() {
+        return redirect != null && keys.size() == 1 && !source.isSite;
+    }
+
+    /**
+     * Returns a hash of this rule's pattern, conditions and settings. A preset's name stands for
+     * its settings, except for the list that the operator can extend.
+     */
+    int revision() {
+        List<RouteKey<?>> shown =
+                source.preset.isEmpty()
+                        ? keys
+                        : keys.stream().filter(RouteKey.IGNORE_QUERY::equals).toList();
+        return describe(shown).hashCode();
     }
 
     /** Returns whether this rule responds with an error status. */

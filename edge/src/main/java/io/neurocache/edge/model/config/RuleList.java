@@ -4,19 +4,19 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.HostMap;
-import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.glob.GlobIndex;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Combination.Matched;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * An ordered list of rules that finds the route for a request. Each site has its own list, and one
  * more list holds the rules that do not belong to a site.
  *
- * <p>A request is matched against every rule. Combining the matching rules costs far more than
- * serving a cache hit, so the resulting routes are cached in a tree in which each matching rule
- * leads to a child node. Clients could create exponentially many nodes, so the tree is discarded
- * when it reaches its size limit.
+ * <p>A request is matched against the rules that the {@link GlobIndex} finds for its path.
+ * Combining the matching rules costs far more than serving a cache hit, so the resulting routes are
+ * cached in a tree in which each matching rule leads to a child node. Clients could create
+ * exponentially many nodes, so the tree is discarded when it reaches its size limit.
  *
  * <p>This class is thread-safe, and looking up a cached route takes no lock.
  */
@@ -42,6 +42,14 @@ final class RuleList {
     /** The maximum number of tree nodes per rule. Ordinary traffic needs only one or two. */
     private static final int MAX_NODES_PER_RULE = 16;
 
+    private static final int MAX_NODES = 16_000;
+
+    /**
+     * The number of a site's redirects up to which each has its own traffic counters. More of them
+     * would use up the node's counters, and leave none for other routes.
+     */
+    private static final int MAX_COUNTED_REDIRECTS = 100;
+
     /**
      * The rule that rejects a request whose path cannot be safely substituted into a rewrite or
      * redirect target.
@@ -51,28 +59,14 @@ final class RuleList {
                     .with(RouteKey.RESPOND, FixedResponse.parse("400 This path is not valid."));
 
     final List<Rule> rules;
-
-    /** The {@linkplain Routes#revision revision} of these rules. */
-    final int revision;
-
+    final RuleIndex index;
     private final List<String> hosts;
-    private final boolean namesHosts;
-
-    /**
-     * The origins that receive some requests without a rewrite. For these origins, the rules'
-     * patterns refer directly to the origin's own paths.
-     */
-    private final List<OriginAddress> directOrigins;
-
-    /**
-     * The headers that any {@code forward-auth} setting copies to the origin. They are removed from
-     * client requests on all paths, because the origin trusts them everywhere. Authorization and
-     * Cookie are excluded, because the origin verifies those headers itself.
-     */
-    private final List<String> identityFields;
-
     private final LocalState local;
-    private volatile Node root = new Node(null, null);
+
+    /** The result of {@link #listed}, which merely checking a file does not need. */
+    private volatile @Nullable List<Routes.Listed> listed;
+
+    private volatile Node root = new Node(null, null, null);
 
     /** The number of nodes in the tree, guarded by {@code this}. */
     private int nodeCount;
@@ -84,11 +78,16 @@ final class RuleList {
     private static final class Node {
         final @Nullable Node parent;
         final @Nullable Matched last;
-        volatile Node[] children = {};
+
+        /** The parent's child for the same rule and another certainty, if there is one. */
+        final @Nullable Node sibling;
+
+        final Map<Rule, Node> children = new ConcurrentHashMap<>();
         volatile @Nullable Route route;
         volatile @Nullable Route routeForFiles;
 
-        Node(@Nullable Node parent, @Nullable Matched last) {
+        Node(@Nullable Node parent, @Nullable Matched last, @Nullable Node sibling) {
+            this.sibling = sibling;
             this.parent = parent;
             this.last = last;
         }
@@ -99,25 +98,19 @@ final class RuleList {
      * empty.
      */
     RuleList(List<Rule> rules, List<String> hosts, LocalState local) {
-        this.rules = rules;
-        this.revision = rules.stream().map(rule -> rule.describe(rule.keys())).toList().hashCode();
+        this(new RuleIndex(rules), hosts, local);
+    }
+
+    private RuleList(RuleIndex index, List<String> hosts, LocalState local) {
+        this.rules = index.rules;
+        this.index = index;
         this.hosts = hosts;
-        this.namesHosts = rules.stream().anyMatch(rule -> !rule.conditions().host().isEmpty());
         this.local = local;
-        this.identityFields =
-                rules.stream()
-                        .map(rule -> rule.find(RouteKey.FORWARD_AUTH))
-                        .filter(Objects::nonNull)
-                        .flatMap(service -> service.copied().stream())
-                        .filter(name -> !name.matches("(?i)Authorization|Cookie"))
-                        .distinct()
-                        .toList();
-        this.directOrigins =
-                rules.stream()
-                        .filter(rule -> !rule.has(RouteKey.REWRITE))
-                        .flatMap(rule -> rule.get(RouteKey.ORIGIN, List.of()).stream())
-                        .distinct()
-                        .toList();
+    }
+
+    /** Returns a list of the same rules for use by the node that has the given state. */
+    RuleList withLocalState(LocalState state) {
+        return new RuleList(index, hosts, state);
     }
 
     /**
@@ -126,7 +119,7 @@ final class RuleList {
      */
     @Nullable Route match(
             String requested, UrlPath path, RequestHead request, @Nullable InetAddress client) {
-        String authority = namesHosts ? HostMap.normalized(requested) : requested;
+        String authority = index.namesHosts ? HostMap.normalized(requested) : requested;
         Route route = matchWithRewrite(authority, path, request, client);
         if (route == null || !route.staticSite().isOn() || !mayGetPage(route, path, request)) {
             return route;
@@ -155,7 +148,8 @@ final class RuleList {
         }
         Redirect redirect = route.redirect();
         UrlChange change = redirect == null ? route.rewrite() : redirect.change();
-        boolean isAlias = change != null && !Collections.disjoint(route.origins(), directOrigins);
+        boolean isAlias =
+                change != null && !Collections.disjoint(route.origins(), index.directOrigins);
         if (change == null || (!isAlias && change.template() == null)) {
             return route;
         }
@@ -213,9 +207,18 @@ final class RuleList {
             RequestHead request,
             @Nullable InetAddress client,
             List<Rule> possible) {
+        int[] always = index.patterns.unindexed();
+        int[] found = index.patterns.find(path);
+        found = possible.isEmpty() ? found : GlobIndex.union(found, index.positionsOf(possible));
         Node node = root;
-        for (int index = 0; index < rules.size(); index++) {
-            Rule rule = rules.get(index);
+        // Merge the two arrays in place, because their union would be allocated for each request.
+        int left = 0;
+        int right = 0;
+        while (left < always.length || right < found.length) {
+            int position = Math.min(GlobIndex.at(always, left), GlobIndex.at(found, right));
+            left += GlobIndex.at(always, left) == position ? 1 : 0;
+            right += GlobIndex.at(found, right) == position ? 1 : 0;
+            Rule rule = rules.get(position);
             Match match = rule.match(authority, path, request, client);
             if (match != Match.NONE) {
                 node = child(node, rule, match);
@@ -233,7 +236,7 @@ final class RuleList {
     private @Nullable Route routeOf(Node node) {
         Route route = node.route;
         if (route == null) {
-            route = new Route(combination(node), null, hosts, revision, local);
+            route = newRoute(combination(node));
             node.route = route;
         }
         return route.hasDestination() ? route : null;
@@ -242,10 +245,21 @@ final class RuleList {
     private Route routeForFiles(Node node) {
         Route route = node.routeForFiles;
         if (route == null) {
-            route = new Route(combination(node).forFiles(), null, hosts, revision, local);
+            route = newRoute(combination(node).forFiles());
             node.routeForFiles = route;
         }
         return route;
+    }
+
+    private Route newRoute(Combination combination) {
+        List<Rule> literal = combination.literal();
+        boolean sharesCounters =
+                index.redirectCount > MAX_COUNTED_REDIRECTS
+                        && !literal.isEmpty()
+                        && !isListed(literal.getFirst());
+        LocalState state =
+                sharesCounters ? local.countingAs(hosts.getFirst() + " redirects") : local;
+        return new Route(combination, null, hosts, index.revision, state);
     }
 
     private Combination combination(Node node) {
@@ -253,31 +267,30 @@ final class RuleList {
         for (Node each = node; each != null && each.last != null; each = each.parent) {
             matched.add(each.last);
         }
-        return Combination.of(matched.reversed(), identityFields);
+        return Combination.of(matched.reversed(), index.identityFields);
     }
 
     private Node child(Node parent, Rule rule, Match match) {
-        for (Node child : parent.children) {
+        for (Node child = parent.children.get(rule); child != null; child = child.sibling) {
             Matched last = child.last;
-            if (last != null && last.rule().equals(rule) && last.match() == match) {
+            if (last != null && last.match() == match) {
                 return child;
             }
         }
-        return add(new Node(parent, new Matched(rule, match)), parent);
+        return add(parent, new Matched(rule, match));
     }
 
     /**
      * Adds a node to the tree. If two threads race to add the same node, the duplicate is harmless
-     * because lookups always find the first node.
+     * because lookups always find the later node.
      */
-    private synchronized Node add(Node child, Node parent) {
-        if (++nodeCount > MAX_NODES_PER_RULE * rules.size()) {
-            root = new Node(null, null);
+    private synchronized Node add(Node parent, Matched last) {
+        if (++nodeCount > Math.min(MAX_NODES, MAX_NODES_PER_RULE * rules.size())) {
+            root = new Node(null, null, null);
             nodeCount = 0;
         }
-        Node[] children = Arrays.copyOf(parent.children, parent.children.length + 1);
-        children[children.length - 1] = child;
-        parent.children = children;
+        Node child = new Node(parent, last, parent.children.get(last.rule()));
+        parent.children.put(last.rule(), child);
         return child;
     }
 
@@ -285,20 +298,14 @@ final class RuleList {
      * Returns every key normalizer that could apply to a URL, depending on the request's headers.
      */
     List<KeyNormalizer> normalizers(String authority, UrlPath path) {
-        List<Rule> matching =
-                rules.stream()
-                        .filter(rule ->
-                                rule.conditions().allowHost(authority)
-                                        && rule.pattern().matches(path.literal()))
-                        .toList();
-        return combinations(List.of(matching));
+        return combinations(List.of(index.matchingLiterally(authority, path)));
     }
 
     /**
      * Returns a key rule for every normalizer that these rules can produce, except for the
-     * normalizer that leaves URLs unchanged.
+     * normalizer that leaves URLs unchanged. The key rules have an empty host.
      */
-    List<KeyRule> keyRules(String host) {
+    List<KeyRule> keyRules() {
         StringBuilder text = new StringBuilder();
         for (Rule rule : rules) {
             List<RouteKey<?>> keys = OF_CACHE_KEY.stream().filter(rule::has).toList();
@@ -307,7 +314,7 @@ final class RuleList {
         String version = HexFormat.of().formatHex(Sha256.of(text.toString()), 0, Long.BYTES);
         return combinations(rules.stream().map(List::of).toList()).stream()
                 .filter(each -> !each.equals(KeyNormalizer.NONE))
-                .map(each -> new KeyRule(host, version, each))
+                .map(each -> new KeyRule("", version, each))
                 .toList();
     }
 
@@ -357,24 +364,41 @@ final class RuleList {
         return values;
     }
 
+    /** Returns this list's part of {@link Routes#all}. */
     List<Routes.Listed> listed() {
-        return rules.stream().map(this::listed).toList();
+        List<Routes.Listed> known = listed;
+        if (known == null) {
+            var broader = new BroaderRules(rules);
+            known =
+                    rules.stream()
+                            .filter(this::isListed)
+                            .map(rule -> listed(rule, broader.of(rule)))
+                            .toList();
+            listed = known;
+        }
+        return known;
+    }
+
+    private boolean isListed(Rule rule) {
+        return hosts.isEmpty() || !rule.onlyRedirects();
     }
 
     /**
      * Pairs a rule with the route for a request that matches only that rule and the broader rules
      * that include it.
      */
-    private Routes.Listed listed(Rule rule) {
+    private Routes.Listed listed(Rule rule, List<Rule> covering) {
         List<Matched> matched =
-                rules.stream()
-                        .filter(other -> other.covers(rule))
-                        .map(other -> new Matched(other, Match.CERTAIN))
-                        .toList();
+                covering.stream().map(other -> new Matched(other, Match.CERTAIN)).toList();
         // Recognizing an application must not add route names to the metrics.
         Rule named = rule.source().isRecognized() ? null : rule;
         Route route =
-                new Route(Combination.of(matched, identityFields), named, hosts, revision, local);
+                new Route(
+                        Combination.of(matched, index.identityFields),
+                        named,
+                        hosts,
+                        index.revision,
+                        local);
         String names = hosts.isEmpty() ? rule.conditions().host() : String.join(", ", hosts);
         return new Routes.Listed(names, rule, route);
     }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record UrlChange(
         String start, String to, boolean keepsRest, @Nullable UrlTemplate template) {
     private static final String REST = "**";
+    private static final Pattern WITHOUT_WILDCARDS = Pattern.compile("[^*{}\\\\]*");
 
     /** Matches a path pattern whose only wildcard is a trailing {@code **}. */
     private static final Pattern PREFIX = Pattern.compile("/?([^*?\\[\\]{}\\\\]*)\\*\\*");
@@ -37,7 +38,7 @@ public record UrlChange(
      */
     public static UrlChange of(Glob path, String to) {
         Check.argument(
-                to.replace(REST, "").matches("[^*{}\\\\]*"),
+                WITHOUT_WILDCARDS.matcher(to.replace(REST, "")).matches(),
                 "write ** or $1 to $9 for a part of the path, as in /new/$1");
         List<MatchResult> placeholders = UrlTemplate.placeholders(to);
         if (placeholders.isEmpty()) {

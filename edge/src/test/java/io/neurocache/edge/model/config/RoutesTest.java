@@ -3,7 +3,6 @@ package io.neurocache.edge.model.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -16,9 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,15 +103,6 @@ final class RoutesTest {
         assertEquals(
                 List.of("*.example", "shop.example, ::1", "shop.example, ::1", ""),
                 routes.all().stream().map(Routes.Listed::hosts).toList());
-    }
-
-    @Test
-    @Tag("long")
-    void limitsTheNumberOfRoutes() {
-        List<Rule> routes = IntStream.range(0, 1001).mapToObj(i -> of(i + "/**")).toList();
-
-        assertThrows(IllegalArgumentException.class, () -> new Routes(routes));
-        assertEquals(1000, new Routes(routes.subList(0, 1000)).list().size());
     }
 
     private static Rule forHost(String host) {
