@@ -134,7 +134,7 @@ public final class Applications implements AutoCloseable {
      */
     public boolean refresh(Origins active) throws IOException, InterruptedException {
         Recognitions next = new Recognitions(ClusterStore.text(store.read(KEY)));
-        if (!next.equals(known)) {
+        if (!next.text().equals(known.text())) {
             known = next;
             try {
                 AtomicFiles.writePublic(copy, next.text().getBytes(StandardCharsets.UTF_8));
@@ -196,12 +196,17 @@ public final class Applications implements AutoCloseable {
         }
     }
 
-    private void put(Site site, Optional<Preset> preset) throws IOException, InterruptedException {
-        if (site.isRecognized()) {
-            purge(site);
+    private void put(Map<Site, Optional<Preset>> presets) throws IOException, InterruptedException {
+        for (Site site : presets.keySet()) {
+            if (site.isRecognized()) {
+                purge(site);
+            }
         }
         Content old = store.read(KEY);
-        Recognitions next = new Recognitions(ClusterStore.text(old)).with(site, preset);
+        Recognitions next = new Recognitions(ClusterStore.text(old));
+        for (Map.Entry<Site, Optional<Preset>> each : presets.entrySet()) {
+            next = next.with(each.getKey(), each.getValue());
+        }
         activations.drainPermits();
         if (!store.replace(KEY, old, ByteString.utf8(next.text()))) {
             throw new IOException("another node made a change at the same time");

@@ -11,6 +11,7 @@ import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Preset;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +48,12 @@ public final class Recognizer implements OriginSample.Selector {
     private static final long MIN_BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MAX_BACKOFF_NANOS = Duration.ofMinutes(5).toNanos();
 
+    /**
+     * How long decisions are collected during a step. Storing them makes every node rebuild the
+     * routes of all sites, which must not happen once for each of a thousand sites.
+     */
+    private static final long BATCH_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final Prober prober;
     private final Store store;
     private final LongSupplier nanoTime;
@@ -70,12 +77,12 @@ public final class Recognizer implements OriginSample.Selector {
     /** Receives the recognizer's decisions. */
     public interface Store {
         /**
-         * Records a site's preset for all nodes, or removes it if {@code preset} is empty.
+         * Records the sites' presets for all nodes, and removes those that are empty.
          *
          * @throws IOException if the cluster does not confirm the change
          * @throws InterruptedException if the thread is interrupted while waiting
          */
-        void put(Site site, Optional<Preset> preset) throws IOException, InterruptedException;
+        void put(Map<Site, Optional<Preset>> presets) throws IOException, InterruptedException;
     }
 
     /** A response from a site's origin to a visitor's request. */
@@ -167,11 +174,21 @@ public final class Recognizer implements OriginSample.Selector {
             Hint hint = hints.remove();
             hint.watched.needsCheck |= isSurprising(hint.sample, hint.watched.site);
         }
-        for (Watched watched : sites.values()) {
+        Collection<Watched> all = sites.values();
+        Map<Watched, Optional<Preset>> decided = new LinkedHashMap<>();
+        long storedNanos = nanoTime.getAsLong();
+        for (Watched watched : all) {
             if (watched.needsCheck
                     && nanoTime.getAsLong() - watched.checkedNanos >= watched.backoffNanos) {
-                check(watched);
+                check(watched, decided);
             }
+            if (nanoTime.getAsLong() - storedNanos >= BATCH_NANOS) {
+                store(decided);
+                storedNanos = nanoTime.getAsLong();
+            }
+        }
+        store(decided);
+        for (Watched watched : all) {
             watched.hintsLeft.set(watched.needsCheck ? 0 : HINTS_PER_SITE_AND_STEP);
             if (watched.needsCheck) {
                 requestStep.run();
@@ -202,7 +219,9 @@ public final class Recognizer implements OriginSample.Selector {
         return head.status() == 200 && (current.isPresent() || isUnreadablePage);
     }
 
-    private void check(Watched watched) throws InterruptedException {
+    /** Checks a site, and adds it to {@code decided} if its preset has to change. */
+    private void check(Watched watched, Map<Watched, Optional<Preset>> decided)
+            throws InterruptedException {
         long now = nanoTime.getAsLong();
         boolean wasQuiet = now - watched.checkedNanos > 2 * MAX_BACKOFF_NANOS;
         watched.backoffNanos =
@@ -226,16 +245,29 @@ public final class Recognizer implements OriginSample.Selector {
         watched.wasMissing = isUnconfirmed;
         watched.needsCheck = isUnconfirmed;
         if (isChanged && !isUnconfirmed) {
-            try {
-                store.put(site, preset);
-            } catch (IOException e) {
+            decided.put(watched, preset);
+        }
+    }
+
+    /** Stores the decisions and clears them. If that fails, their sites are checked again. */
+    private void store(Map<Watched, Optional<Preset>> decided) throws InterruptedException {
+        if (decided.isEmpty()) {
+            return;
+        }
+        Map<Site, Optional<Preset>> presets = new LinkedHashMap<>();
+        decided.forEach((watched, preset) -> presets.put(watched.site, preset));
+        try {
+            store.put(presets);
+        } catch (IOException e) {
+            for (Watched watched : decided.keySet()) {
                 LOG.info(
                         "cannot save the preset for {}, will retry: {}",
-                        site.hosts().getFirst(),
+                        watched.site.hosts().getFirst(),
                         e.getMessage());
                 watched.needsCheck = true;
             }
         }
+        decided.clear();
     }
 
     /**

@@ -64,6 +64,7 @@ class RecognitionTest {
     private Origins origins = Origins.NONE;
     private VirtualEdge edge;
     private boolean hasLeader = true;
+    private int writes;
     private long nanos;
 
     @BeforeEach
@@ -124,6 +125,21 @@ class RecognitionTest {
         visit(3);
         assertThat(probed).isEmpty();
         assertThat(decisions).isEmpty();
+    }
+
+    @Test
+    void manySitesAreRecognizedWithOneChangeOfTheRoutes() throws Exception {
+        serve("*", 200, "", WORDPRESS);
+        var yaml = new StringBuilder("sites:\n");
+        for (int site = 0; site < 20; site++) {
+            yaml.append("  s%d.test: %s\n".formatted(site, origin.address()));
+        }
+        activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
+
+        recognizer.checkAll();
+
+        assertThat(origins.routes().sites().values()).hasSize(20).allMatch(Site::isRecognized);
+        assertThat(writes).isOne();
     }
 
     @Test
@@ -231,7 +247,7 @@ class RecognitionTest {
     @Test
     @Tag("long")
     void browsersDoNotGetThePostThatMastodonRequested() throws Exception {
-        put(site(), Optional.of(Preset.WORDPRESS));
+        put(Map.of(site(), Optional.of(Preset.WORDPRESS)));
         serve("/post", 200, "json", WORDPRESS);
         edge.ask("GET", HOST, "/post", "Accept: application/activity+json");
         edge.ask("GET", HOST, "/post", "Accept: application/activity+json");
@@ -278,7 +294,7 @@ class RecognitionTest {
     @Tag("long")
     void reloadKeepsThePresetUnlessTheOperatorOverridesIt(boolean isHit, String settings)
             throws Exception {
-        put(site(), Optional.of(Preset.WORDPRESS));
+        put(Map.of(site(), Optional.of(Preset.WORDPRESS)));
         configure(settings);
         serve("*", 200, "page", WORDPRESS);
         get("/a", "Cookie: _ga=1");
@@ -298,7 +314,7 @@ class RecognitionTest {
     void dataGetsNoLifetimeFromARecognizedPreset(
             Preset preset, String type, String header, String settings, boolean isHit)
             throws Exception {
-        put(site(), Optional.of(preset));
+        put(Map.of(site(), Optional.of(preset)));
         configure(settings);
         pages.put(
                 "/a",
@@ -319,7 +335,7 @@ class RecognitionTest {
     void aCookieThatWasSetBeforeRecognitionCounts(Preset preset) throws Exception {
         serve("/enter", 200, "", "Set-Cookie: vip=1");
         get("/enter");
-        put(site(), Optional.of(preset));
+        put(Map.of(site(), Optional.of(preset)));
         serve("*", 200, "", "Cache-Control: public, max-age=60");
         get("/a", "Cookie: vip=1");
         assertThat(cookies.getLast()).isEqualTo("vip=1");
@@ -331,7 +347,7 @@ class RecognitionTest {
 
     @Test
     void aPresetsLifetimeDoesNotShareACookieThatTheOperatorAllowsToBeStored() throws Exception {
-        put(site(), Optional.of(Preset.WORDPRESS));
+        put(Map.of(site(), Optional.of(Preset.WORDPRESS)));
         configure("set-cookie: store");
         serve("*", 200, "", WORDPRESS, "Set-Cookie: session=1");
         for (int visit = 0; visit < 3; visit++) {
@@ -344,8 +360,8 @@ class RecognitionTest {
     void aRecognizedPresetHasTheSameRulesAsANamedOne(Preset preset) throws Exception {
         String settings = "ignore-query: ref, routes: [{ path: /a, ttl: 1h }]";
         configure(settings);
-        put(site(), Optional.of(Preset.DRUPAL));
-        put(site(), Optional.of(preset));
+        put(Map.of(site(), Optional.of(Preset.DRUPAL)));
+        put(Map.of(site(), Optional.of(preset)));
         String recognized = origins.describe().toString();
         configure(settings + ", preset: " + preset.label());
         assertThat(origins.describe()).hasToString(recognized.replace("recognized ", ""));
@@ -363,7 +379,7 @@ class RecognitionTest {
                     """)
     @Tag("long")
     void onlyAPlainPublicZeroLifetimeIsReplaced(boolean isHit, String directives) throws Exception {
-        put(site(), Optional.of(Preset.ASTRO));
+        put(Map.of(site(), Optional.of(Preset.ASTRO)));
         serve("*", 200, "page", "Cache-Control: " + directives);
         get("/a");
         get("/a");
@@ -476,12 +492,13 @@ class RecognitionTest {
         return result.join();
     }
 
-    private void put(Site site, Optional<Preset> preset) throws IOException {
+    private void put(Map<Site, Optional<Preset>> presets) throws IOException {
         if (!hasLeader) {
             throw new IOException("there is no leader");
         }
-        decisions.add(preset);
-        known = known.with(site, preset);
+        writes++;
+        decisions.addAll(presets.values());
+        presets.forEach((site, preset) -> known = known.with(site, preset));
         activate(origins);
     }
 
