@@ -14,6 +14,8 @@ import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Preset;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,15 @@ final class OriginsJson {
     private OriginsJson() {}
 
     static AdminReply.Routes routes(Routes routes) {
-        return new AdminReply.Routes(routes.all().stream().map(OriginsJson::route).toList());
+        Map<Rule, List<String>> origins = new HashMap<>();
+        routes.all().forEach(listed -> origins.put(listed.rule(), origins(listed.route())));
+        List<AdminReply.Route> rows = new ArrayList<>();
+        for (Site site : routes.sites().values()) {
+            String hosts = String.join(", ", site.hosts());
+            site.rules().forEach(rule -> rows.add(route(rule, hosts, origins)));
+        }
+        routes.list().forEach(rule -> rows.add(route(rule, rule.conditions().host(), origins)));
+        return new AdminReply.Routes(rows);
     }
 
     static AdminReply.Sites sites(Origins origins, Edge edge, CertificateManager orders) {
@@ -58,9 +68,7 @@ final class OriginsJson {
         Site site = Objects.requireNonNull(origins.routes().sites().find(host), host);
         ServerCertificates certificates = edge.certificates();
         List<String> addresses =
-                origins.routes().all().stream()
-                        .filter(each -> each.hosts().contains(host))
-                        .filter(each -> List.of(each.hosts().split(", ", -1)).contains(host))
+                origins.routes().allOf(host).stream()
                         .flatMap(each -> origins(each.route()).stream())
                         .distinct()
                         .toList();
@@ -113,9 +121,10 @@ final class OriginsJson {
         return edge.homePage(name, /* prefersHttp= */ site == null || site.servesHttp());
     }
 
-    private static AdminReply.Route route(Routes.Listed listed) {
+    private static AdminReply.Route route(
+            Rule rule, String hosts, Map<Rule, List<String>> origins) {
         return new AdminReply.Route(
-                rule(listed.rule(), listed.rule().keys()), listed.hosts(), origins(listed.route()));
+                rule(rule, rule.keys()), hosts, origins.getOrDefault(rule, List.of()));
     }
 
     static List<String> origins(Route route) {

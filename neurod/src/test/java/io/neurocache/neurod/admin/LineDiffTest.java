@@ -1,12 +1,15 @@
 package io.neurocache.neurod.admin;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.testing.LinearTime;
 import io.neurocache.testing.Subprocess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +34,34 @@ class LineDiffTest {
     }
 
     @Test
+    void showsOnlyTheChangedLinesOfALongFile() {
+        String old = redirects(10_000);
+        String next =
+                old.replace("/old-0\n", "/older\n")
+                                .replace("/old-5000\n", "")
+                                .replace("/old-9999\n", "/old-9999\n301\n")
+                        + "/old-5000\n";
+
+        assertThat(LineDiff.between(old, next))
+                .containsExactly("- /old-0", "+ /older", "- /old-5000", "+ 301", "+ /old-5000");
+    }
+
+    @Test
+    void comparesReorderedFilesInLinearTime() {
+        LinearTime.assertLinear(
+                "a reversed file",
+                4_000,
+                LineDiffTest::redirects,
+                text ->
+                        LineDiff.between(
+                                text, String.join("\n", text.lines().toList().reversed())));
+    }
+
+    private static String redirects(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "/old-" + i + "\n301\n").collect(joining());
+    }
+
+    @Test
     void gitAppliesThePatch(@TempDir Path folder) throws Exception {
         String middle = "1\n2\n3\n4\n5\n6\n7\n8\n";
         List<String> texts =
@@ -44,6 +75,9 @@ class LineDiffTest {
                         middle,
                         "a\n" + middle + "b\n",
                         middle,
+                        redirects(600),
+                        redirects(601).replace("/old-7\n", "").replace("/old-40", "/new-40")
+                                + "/old-7",
                         "x\n".repeat(5_000));
         Path file = Files.writeString(folder.resolve("my sites.yaml"), "first\n");
         for (String next : texts) {

@@ -92,6 +92,11 @@ final class ConfigErrors {
         found.replaceAll(error -> error.replace(file, shown));
     }
 
+    /** Returns whether further errors would only be counted, and not listed. */
+    boolean isFull() {
+        return found.size() == MAX_ERRORS;
+    }
+
     int count() {
         return found.size() + unlisted;
     }

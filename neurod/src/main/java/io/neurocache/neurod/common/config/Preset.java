@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -75,14 +74,18 @@ public enum Preset {
 
     private static final Map<Preset, Definition> DEFINITIONS = new ConcurrentHashMap<>();
 
-    /** The contents of a preset's file. */
+    /**
+     * The contents of a preset's file.
+     *
+     * @param rules the routes, followed by the site-wide settings. All sites share their values.
+     */
     private record Definition(
             String application,
             String summary,
             String advice,
             List<Signature> signatures,
             @Nullable ApplicationMarks marks,
-            String yaml) {}
+            List<Rule> rules) {}
 
     /**
      * Parses the value of a {@code preset} key, and returns empty for {@code auto} and {@code
@@ -112,7 +115,11 @@ public enum Preset {
      * the node chose it automatically.
      */
     public static Optional<Preset> of(List<Rule> rules) {
-        return rules.stream().flatMap(rule -> named(rule.source().preset()).stream()).findFirst();
+        return rules.stream()
+                .map(rule -> rule.source().preset())
+                .filter(name -> !name.isEmpty())
+                .findFirst()
+                .flatMap(Preset::named);
     }
 
     /**
@@ -200,9 +207,9 @@ public enum Preset {
     List<Rule> around(Rule rule, Rule.Source source) {
         Rule empty =
                 new Rule(rule.pattern(), rule.conditions(), source.with(base().definition().marks));
-        List<Rule> rules = rules(base().definition().yaml, empty);
+        List<Rule> rules = new ArrayList<>(base().definition().rules);
+        rules.replaceAll(each -> each.from(empty.source()).when(rule.conditions()));
         Rule siteWide = rules.removeLast();
-        rules.replaceAll(route -> route.when(rule.conditions()));
         var ignored = joined(KeyNormalizer.TRACKING, siteWide, RouteKey.IGNORE_QUERY);
         // The operator's list extends the preset's. Its entries come last, so they take precedence.
         var extended = joined(ignored, rule, RouteKey.IGNORE_QUERY);
@@ -225,15 +232,12 @@ public enum Preset {
         return Stream.concat(first.stream(), rule.get(key, List.of()).stream()).toList();
     }
 
-    private List<Rule> rules(String yaml, Rule defaults) {
-        return read(
-                yaml,
-                mapping -> {
-                    RuleReader reader = new RuleReader();
-                    List<Rule> rules = reader.routes(mapping, _ -> defaults.source());
-                    rules.add(reader.read(mapping, defaults));
-                    return rules;
-                });
+    private static List<Rule> readRules(YamlMapping mapping) {
+        RuleReader reader = new RuleReader();
+        List<Rule> rules = reader.routes(mapping, _ -> Rule.Source.NONE);
+        Rule empty = new Rule(RuleReader.EVERYTHING, Conditions.NONE, Rule.Source.NONE);
+        rules.add(reader.read(mapping, empty));
+        return List.copyOf(rules);
     }
 
     private Definition definition() {
@@ -246,13 +250,13 @@ public enum Preset {
                     new String(
                             Objects.requireNonNull(in, resource()).readAllBytes(),
                             StandardCharsets.UTF_8);
-            return read(yaml, mapping -> readDefinition(mapping, yaml));
+            return read(yaml);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Definition readDefinition(YamlMapping mapping, String yaml) {
+    private static Definition readDefinition(YamlMapping mapping) {
         mapping.require("application", "summary");
         List<Signature> signatures = new ArrayList<>();
         mapping.forEach(
@@ -272,19 +276,19 @@ public enum Preset {
                 mapping.string("marks-pages", Units::parseOnOrOff, false)
                         ? Signature.asMarks(List.copyOf(signatures))
                         : null,
-                yaml);
+                readRules(mapping));
     }
 
-    private <T> T read(String yaml, Function<YamlMapping, T> reader) {
+    private Definition read(String yaml) {
         Path file = Path.of(resource());
         ConfigErrors errors = new ConfigErrors();
         List<String> keys =
                 RuleReader.keys(
                         "application", "summary", "advice", "recognize", "marks-pages", "routes");
         var root = new YamlFile(file, "a preset", errors).parse(yaml);
-        Optional<T> result =
+        Optional<Definition> result =
                 Optional.ofNullable(YamlMapping.of(file, errors, root, "a preset", keys))
-                        .map(reader);
+                        .map(Preset::readDefinition);
         errors.rejectFlaws(List.of());
         try {
             errors.throwIfAny();

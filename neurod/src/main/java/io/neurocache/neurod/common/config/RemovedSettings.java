@@ -3,6 +3,7 @@ package io.neurocache.neurod.common.config;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 public final class RemovedSettings {
     private static final Logger LOG = LoggerFactory.getLogger(RemovedSettings.class);
 
+    private static final Pattern REMOVED =
+            Pattern.compile("max-outdated: .*|stale-while-revalidate: auto");
     private static final String REPLACEMENT =
             "use a fixed window, such as \"stale-while-revalidate: 9h\"";
 
@@ -50,6 +53,9 @@ public final class RemovedSettings {
      * applied again. Comments and formatting are preserved.
      */
     public static String strip(String text) {
+        if (!text.contains("max-outdated") && !text.contains("stale-while-revalidate")) {
+            return text;
+        }
         Node root = new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
         String stripped = text;
         for (NodeTuple entry : take(root).reversed()) {
@@ -77,7 +83,7 @@ public final class RemovedSettings {
     }
 
     private static boolean isRemoved(NodeTuple entry) {
-        return textOf(entry).matches("max-outdated: .*|stale-while-revalidate: auto");
+        return REMOVED.matcher(textOf(entry)).matches();
     }
 
     /** Returns the text of an entry that has a single value, or an empty string for any other. */

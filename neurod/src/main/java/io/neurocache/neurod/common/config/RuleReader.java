@@ -4,6 +4,7 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.AccessRules.RateLimit;
+import io.neurocache.edge.model.config.BroaderRules;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.FixedResponse;
 import io.neurocache.edge.model.config.NameKind;
@@ -30,6 +31,14 @@ final class RuleReader {
 
     private static final int MAX_PATHS = 64;
     private static final int MAX_CLIENTS = 1000;
+
+    private static final List<RouteKey<?>> BESIDE_ORIGIN =
+            RouteKey.all().stream()
+                    .filter(key -> key.scope() == RouteKey.Scope.BESIDE_ORIGIN)
+                    .toList();
+    private static final List<RouteKey<?>> DESTINATIONS =
+            RouteKey.all().stream().filter(RouteKey::isDestination).toList();
+    private static final List<String> SITE_ROUTE_KEYS = routeKeys("path", "exact");
 
     private int rateLimitCount;
 
@@ -69,11 +78,7 @@ final class RuleReader {
 
     /** Reads the routes of a site or preset. */
     List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
-        return list(
-                site,
-                "routes",
-                routeKeys("path", "exact"),
-                each -> siteRoute(each, source.apply(each)));
+        return list(site, "routes", SITE_ROUTE_KEYS, each -> siteRoute(each, source.apply(each)));
     }
 
     private List<Rule> siteRoute(YamlMapping mapping, Rule.Source source) {
@@ -160,10 +165,8 @@ final class RuleReader {
 
     /** Reports keys that would have no effect because another key is present or missing. */
     private static void rejectIneffectiveKeys(YamlMapping mapping, Rule rule) {
-        for (RouteKey<?> key : RouteKey.all()) {
-            if (key.scope() == RouteKey.Scope.BESIDE_ORIGIN
-                    && mapping.has(key.name())
-                    && !mapping.has("origin")) {
+        for (RouteKey<?> key : BESIDE_ORIGIN) {
+            if (mapping.has(key.name()) && !mapping.has("origin")) {
                 mapping.addAtKey(
                         key.name(),
                         "\""
@@ -180,8 +183,7 @@ final class RuleReader {
             mapping.addAtKey(
                     "ttl", "\"ttl\" has no effect when \"cache\" is off; remove one of them");
         }
-        List<RouteKey<?>> destinations =
-                RouteKey.all().stream().filter(RouteKey::isDestination).filter(rule::has).toList();
+        List<RouteKey<?>> destinations = DESTINATIONS.stream().filter(rule::has).toList();
         if (destinations.size() > 1) {
             String first = destinations.getFirst().name();
             mapping.addAtKey(
@@ -196,11 +198,19 @@ final class RuleReader {
      * rule or depends on a missing setting.
      */
     static void checkEffects(List<Rule> rules, YamlMapping parent) {
-        for (int index = 0; index < rules.size(); index++) {
+        var broader = new BroaderRules(rules);
+        boolean hasErrorPage = rules.stream().anyMatch(rule -> rule.has(RouteKey.ERROR_PAGE));
+        // Stop when the list of errors is full, because thousands of copies of one route would all
+        // be compared with each other.
+        for (int index = 0; index < rules.size() && !parent.errors.isFull(); index++) {
             Rule rule = rules.get(index);
-            String error = missingKey(rule, rules);
+            List<Rule> covering = broader.of(rule);
+            String error =
+                    rule.get(RouteKey.INTERCEPT_ERRORS, false) && !hasErrorPage
+                            ? "\"intercept-errors\" has no effect unless \"error-page\" is set"
+                            : missingLocation(rule, covering);
             if (error == null && rule.source().preset().isEmpty() && !rule.source().isSite()) {
-                error = error(rule, rules.subList(0, index), rules);
+                error = error(rule, covering);
             }
             if (error != null) {
                 parent.addAtRule(rule, error);
@@ -208,14 +218,9 @@ final class RuleReader {
         }
     }
 
-    private static @Nullable String missingKey(Rule rule, List<Rule> all) {
-        if (rule.get(RouteKey.INTERCEPT_ERRORS, false)
-                && all.stream().noneMatch(other -> other.has(RouteKey.ERROR_PAGE))) {
-            return "\"intercept-errors\" has no effect unless \"error-page\" is set";
-        }
+    private static @Nullable String missingLocation(Rule rule, List<Rule> covering) {
         FixedResponse fixed = rule.find(RouteKey.RESPOND);
-        return fixed != null
-                        && fixed.lacksLocation(all.stream().filter(other -> other.covers(rule)))
+        return fixed != null && fixed.lacksLocation(covering.stream())
                 ? "a response with status "
                         + fixed.status()
                         + " requires a Location header; add one with the \"headers\" setting, or"
@@ -223,21 +228,24 @@ final class RuleReader {
                 : null;
     }
 
-    private static @Nullable String error(Rule rule, List<Rule> earlier, List<Rule> all) {
-        String route = "the route for " + ConfigErrors.quoted(rule.pattern().pattern());
-        for (Rule first : earlier) {
-            for (RouteKey<?> key : first.covers(rule) ? rule.keys() : List.<RouteKey<?>>of()) {
+    /**
+     * Returns the error in one of the operator's routes, or null if it has none.
+     *
+     * @param covering the rules that cover the route's rule, including that rule, in their order
+     */
+    private static @Nullable String error(Rule rule, List<Rule> covering) {
+        for (Rule first : covering.subList(0, covering.indexOf(rule))) {
+            for (RouteKey<?> key : rule.keys()) {
                 if (first.hides(rule, key) && !reachesFurther(rule, first, key)) {
                     return ("%s in %s is never used because the route on line %d matches the same"
                                     + " requests and comes first; swap them")
-                            .formatted(key.name(), route, first.source().line());
+                            .formatted(key.name(), describe(rule), first.source().line());
                 }
             }
         }
-        List<Rule> covering = all.stream().filter(other -> other.covers(rule)).toList();
         if (covering.stream()
                 .noneMatch(other -> other.keys().stream().anyMatch(RouteKey::isDestination))) {
-            return route
+            return describe(rule)
                     + " requires an origin because it does not inherit one from a broader route";
         }
         long own = rule.get(RouteKey.MAX_UPLOAD, 0L);
@@ -250,7 +258,7 @@ final class RuleReader {
                 && covering.stream().noneMatch(other -> other.lifts(RouteKey.MAX_UPLOAD))) {
             return ("max-upload in %s is never reached because line %s sets a lower limit; add"
                             + " \"lift: max-upload\"")
-                    .formatted(route, smaller.source().line());
+                    .formatted(describe(rule), smaller.source().line());
         }
         Rule decider =
                 covering.stream()
@@ -263,8 +271,12 @@ final class RuleReader {
         return hasLifetime && !decider.equals(rule) && !decider.get(RouteKey.CACHE, true)
                 ? ("the lifetime in %s is never used because line %s turns the cache off; add"
                                 + " \"cache: on\"")
-                        .formatted(route, decider.source().line())
+                        .formatted(describe(rule), decider.source().line())
                 : null;
+    }
+
+    private static String describe(Rule rule) {
+        return "the route for " + ConfigErrors.quoted(rule.pattern().pattern());
     }
 
     /**

@@ -8,7 +8,9 @@ import io.neurocache.edge.model.config.UrlChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds rules whose settings probably do not cover the intended requests. Such rules are typically
@@ -31,10 +33,17 @@ final class RuleWarnings {
                     RouteKey.RESPOND);
 
     /**
-     * Matches a path whose last segment has no file extension, such as /api/, /.well-known or
+     * Matches the last segment of a path if it has no file extension, as in /api/, /.well-known or
      * /v1.0.
      */
-    private static final String DIRECTORY = "(.*/)?([\\w-]*\\*?|\\.[\\w-]+|[\\w-]+(\\.\\d+)+)";
+    private static final Pattern DIRECTORY =
+            Pattern.compile("([\\w-]*\\*?|\\.[\\w-]+|[\\w-]+(\\.\\d+)+)");
+
+    private static final Pattern FILES_IN_DIRECTORY = Pattern.compile("(/[\\w.-]+)*/\\*\\.[^/]*");
+    private static final Pattern START_OF_NAME = Pattern.compile(".*([_-]|/\\.|/\\.ht)");
+
+    /** The number of warnings to list. An imported list of redirects can cause thousands. */
+    private static final int MAX_LISTED = 50;
 
     private RuleWarnings() {}
 
@@ -64,6 +73,15 @@ final class RuleWarnings {
         return warnings;
     }
 
+    /** Returns the first of many warnings, followed by a line that counts the others. */
+    static List<String> shortened(List<String> warnings) {
+        if (warnings.size() <= MAX_LISTED + 1) {
+            return warnings;
+        }
+        String rest = warnings.size() - MAX_LISTED + " more warnings";
+        return Stream.concat(warnings.stream().limit(MAX_LISTED), Stream.of(rest)).toList();
+    }
+
     /**
      * Returns whether a rule's target uses parts of the path, which shows that its wildcards are
      * deliberate.
@@ -84,17 +102,18 @@ final class RuleWarnings {
                         "the restriction (%s) covers the whole site; add \"exact: on\" if you mean only the home page"
                                 .formatted(restrictions));
             }
-        } else if (path.matches("(/[\\w.-]+)*/\\*\\.[^/]*")) {
+        } else if (path.contains("/*.") && FILES_IN_DIRECTORY.matcher(path).matches()) {
             String wider =
                     path.startsWith("/*") ? path.substring(1) : path.replace("/*.", "/**/*.");
             warnings.add(
                     "%s matches no files in subdirectories; write %s to include them, or add \"exact: on\""
                             .formatted(quoted, ConfigErrors.quoted(wider)));
-        } else if (path.matches(".*([_-]|/\\.|/\\.ht)")) {
+        } else if (START_OF_NAME.matcher(path).matches()) {
             warnings.add(
                     "%s matches only this exact name; write %s to match names that start with it, or add \"exact: on\""
                             .formatted(quoted, ConfigErrors.quoted(path + "**")));
-        } else if (path.matches(DIRECTORY) && !path.endsWith("**")) {
+        } else if (DIRECTORY.matcher(path.substring(path.lastIndexOf('/') + 1)).matches()
+                && !path.endsWith("**")) {
             boolean isDirectory = path.endsWith("/") || path.endsWith("*");
             String narrow =
                     names(

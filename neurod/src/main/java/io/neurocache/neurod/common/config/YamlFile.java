@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.neurocache.edge.model.config.Units;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
@@ -14,7 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -26,15 +25,23 @@ import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Parses a YAML file into a tree of nodes that record their source positions. It never deserializes
- * YAML into arbitrary Java objects. Anchors, aliases and tags are rejected before the tree is
- * built, so that a small file cannot expand into a huge structure in memory.
+ * YAML into arbitrary Java objects. Anchors, aliases and tags are rejected before they reach the
+ * tree, so that a small file cannot expand into a huge structure in memory.
  */
 final class YamlFile {
-    static final int MAX_FILE_BYTES = 1 << 20;
+    static final int MAX_FILE_BYTES = ConfigText.MAX_BYTES;
+
+    /** The maximum number of nodes in the tree, each of which takes about 200 bytes of memory. */
+    static final int MAX_VALUES = 500_000;
+
     private static final int MAX_DEPTH = 20;
 
     private final Path file;
@@ -89,18 +96,15 @@ final class YamlFile {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(MAX_FILE_BYTES);
         options.setMaxAliasesForCollections(0);
-        Yaml yaml = new Yaml(options);
-        int before = errors.count();
         try {
-            checkEvents(yaml.parse(new StringReader(text)));
-            if (errors.count() > before) {
-                return null;
-            }
-            Node root = yaml.compose(new StringReader(text));
+            var events = new CheckedEvents(new ParserImpl(new StreamReader(text), options));
+            Node root = new Composer(events, new Resolver(), options).getSingleNode();
             if (root == null) {
                 errors.add(name, "file is empty; expected " + expected);
             }
             return root;
+        } catch (Rejected _) {
+            // The errors have been recorded.
         } catch (MarkedYAMLException e) {
             String context = e.getContext() == null ? "" : e.getContext() + ": ";
             String advice =
@@ -127,10 +131,52 @@ final class YamlFile {
         return parsed;
     }
 
-    private void checkEvents(Iterable<Event> events) {
-        int documents = 0;
-        int depth = 0;
-        for (Event event : events) {
+    /** Ends the composition of a tree after its errors have been recorded. */
+    private static final class Rejected extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** Checks each event before the composer sees it, so that the text is scanned only once. */
+    private final class CheckedEvents implements Parser {
+        private final Parser events;
+        private final int earlierErrors = errors.count();
+        private @Nullable Event next;
+        private int documents;
+        private int depth;
+        private int values;
+
+        CheckedEvents(Parser events) {
+            this.events = events;
+        }
+
+        @Override
+        public boolean checkEvent(Event.ID choice) {
+            return peekEvent().is(choice);
+        }
+
+        @Override
+        public Event peekEvent() {
+            Event event = next == null ? read() : next;
+            // After an error, scan the rest of the text only to find further errors.
+            while (errors.count() > earlierErrors) {
+                if (event.is(Event.ID.StreamEnd)) {
+                    throw new Rejected();
+                }
+                event = read();
+            }
+            next = event;
+            return event;
+        }
+
+        @Override
+        public Event getEvent() {
+            Event event = peekEvent();
+            next = null;
+            return event;
+        }
+
+        private Event read() {
+            Event event = events.getEvent();
             last = event;
             if (event instanceof DocumentStartEvent && ++documents == 2) {
                 addAt(event, "only one YAML document is allowed");
@@ -141,8 +187,13 @@ final class YamlFile {
             } else if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
                 // Stop here, because SnakeYAML scans deeply nested input very slowly.
                 addAt(event, "values must not be nested more than " + MAX_DEPTH + " levels deep");
-                return;
+                throw new Rejected();
             }
+            if (event instanceof NodeEvent && ++values > MAX_VALUES) {
+                addAt(event, "a file must not have more than " + MAX_VALUES + " keys and values");
+                throw new Rejected();
+            }
+            return event;
         }
     }
 

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -314,7 +313,7 @@ final class OriginsFileTest {
     void rejectsALargeFileWithoutReadingIt() throws Exception {
         byte[] huge = new byte[YamlFile.MAX_FILE_BYTES + 1];
 
-        assertEquals(List.of("origins.yaml: file is larger than 1MiB"), errors(huge));
+        assertEquals(List.of("origins.yaml: file is larger than 4MiB"), errors(huge));
     }
 
     @Test
@@ -381,19 +380,5 @@ final class OriginsFileTest {
 
         assertEquals(51, errors.size());
         assertEquals("150 more errors", errors.getLast());
-    }
-
-    @Test
-    @Tag("long")
-    void rejectsTooManyRoutes() throws Exception {
-        StringBuilder routes = new StringBuilder("origins:\n");
-        for (int i = 0; i < 1000; i++) {
-            routes.append("  - { pattern: 'a" + i + "', origin: 'http://a' }\n");
-        }
-
-        assertEquals(1000, read(routes.toString()).list().size());
-        assertEquals(
-                List.of("origins.yaml:1:1: there must not be more than 1000 routes"),
-                errors(routes + "  - { pattern: '*', origin: 'http://a' }\n"));
     }
 }
