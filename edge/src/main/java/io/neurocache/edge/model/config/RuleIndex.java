@@ -4,7 +4,7 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.GlobIndex;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +42,7 @@ final class RuleIndex {
     /** The number of rules that {@linkplain Rule#onlyRedirects only redirect}. */
     final long redirectCount;
 
-    private final Map<Rule, Integer> positionsOfRestrictions = new IdentityHashMap<>(1);
+    private final Map<Rule, Integer> positionsOfRestrictions = new HashMap<>();
 
     RuleIndex(List<Rule> rules) {
         this.rules = rules;
@@ -74,7 +74,7 @@ final class RuleIndex {
     }
 
     private <T> Stream<T> values(RouteKey<T> key) {
-        return rules.stream().map(rule -> rule.find(key)).filter(Objects::nonNull);
+        return rules.stream().flatMap(rule -> Stream.ofNullable(rule.find(key)));
     }
 
     /** Returns the ascending positions of those restricting rules that are in the list. */

@@ -15,8 +15,8 @@ final class GlobIndexTest {
             List.of("a", "A", "k", "é", "😀", "/", "/", "/", "*", "**", "{a,k/}", "{,/}", ".php");
     private static final List<String> OF_PATHS =
             List.of(
-                    "a a A k / / / / . ; .php %2f %5c %2561 %C3%89 %E2%84%AA %F0%9F%98%80 index.php/"
-                            .split(" "));
+                    "a A k / / / . ; .php %2f %5c %2561 %C3%89 %E2%84%AA %F0%9F%98%80 index.php/"
+                            .split(" ", -1));
 
     @Test
     void findsEveryPatternThatMatchesAnyReadingOfAPath() {

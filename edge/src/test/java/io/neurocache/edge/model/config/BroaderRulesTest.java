@@ -14,7 +14,7 @@ final class BroaderRulesTest {
         Conditions post = Conditions.ofMethods(List.of("POST"));
         Conditions query = Conditions.of(NamedPattern.Place.QUERY, "p=1");
         List<Rule> rules = new ArrayList<>();
-        for (String path : "/a/b a/b/** /a/** a/** a/ /a/*/** /a/*/c /ab / ** /**".split(" ")) {
+        for (String path : "/a/b a/b/** /a/** a/** a/ /a/*/** /a/*/c /ab / ** /**".split(" ", -1)) {
             for (Conditions conditions :
                     List.of(
                             query.and(post).and(host),
