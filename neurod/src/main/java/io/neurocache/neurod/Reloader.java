@@ -565,7 +565,7 @@ final class Reloader {
         Routes routes = next.routes();
         errors = List.of();
         node.metrics.health().reloaded(needsRestart(next));
-        String changed = routes.all().size() + " routes, certificate and secret";
+        String changed = routes.rules().size() + " routes, certificate and secret";
         node.events.bus().publish(new EventBody.Reload(true, changed, ""));
         List<String> unapplied = unappliedChanges();
         unapplied.stream()
@@ -574,7 +574,7 @@ final class Reloader {
         node.operators.reloads().succeeded(unapplied);
         LOG.info(
                 "active configuration: {}{}",
-                Plural.of(routes.all().size(), "route"),
+                Plural.of(routes.rules().size(), "route"),
                 next.file().isEmpty() ? "" : " from " + next.file());
     }
 

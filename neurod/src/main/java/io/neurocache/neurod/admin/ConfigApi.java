@@ -20,6 +20,7 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.ConfigText;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.RemovedSettings;
 import io.neurocache.neurod.common.config.Settings;
@@ -34,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,9 +148,8 @@ record ConfigApi(
         } else if (base.matches("\\d{1,18}")) {
             Consumer<byte[]> apply =
                     file -> requests.start(exchange, () -> apply(exchange, file, base, query));
-            Runnable reject =
-                    () -> Responses.text(exchange, 413, "The file is larger than 512 KiB.");
-            BodyAggregator.collect(exchange, ClusterConfig.MAX_BYTES, apply, reject);
+            Runnable reject = () -> Responses.text(exchange, 413, "The file is larger than 4 MiB.");
+            BodyAggregator.collect(exchange, ConfigText.MAX_BYTES, apply, reject);
         } else {
             throw new RequestException(
                     428,
@@ -218,10 +219,10 @@ record ConfigApi(
 
     AdminReply.ConfigHistory history() throws IOException, InterruptedException {
         // The cluster's version history does not apply to a node that uses its own file.
-        List<Version> versions = settings.originsFile() == null ? config.history() : List.of();
+        Map<Long, Instant> versions = settings.originsFile() == null ? config.history() : Map.of();
         return new AdminReply.ConfigHistory(
-                versions.stream()
-                        .map(each -> new ConfigVersion(each.number(), each.applied().toString()))
+                versions.entrySet().stream()
+                        .map(each -> new ConfigVersion(each.getKey(), each.getValue().toString()))
                         .toList());
     }
 
@@ -248,6 +249,7 @@ record ConfigApi(
             throw new RequestException(409, refusal);
         }
         requireNone(errorsIn(text, currentText(config.current())));
+        requireNone(config.sizeErrors(text));
 
         String conflict =
                 "Another version has been applied since you read the file. Review it with neuroctl"
@@ -291,6 +293,7 @@ record ConfigApi(
         String current = currentText(config.current());
         String file = source().file();
         requireNone(file.isEmpty() ? errorsIn(text, current) : addedErrors(current, text));
+        requireNone(file.isEmpty() ? config.sizeErrors(text) : List.of());
         String patch =
                 file.isEmpty()
                         ? ""
@@ -314,7 +317,7 @@ record ConfigApi(
         Routes before = old.routes();
         Routes after = next.routes();
         List<OriginAddress> added = new ArrayList<>(originsIn(after));
-        added.removeAll(originsIn(before));
+        added.removeAll(Set.copyOf(originsIn(before)));
         List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
         warnings.addAll(next.warningsSince(old));
         Set<String> hosts = before.sites().hosts();
@@ -352,11 +355,7 @@ record ConfigApi(
     }
 
     private static List<OriginAddress> originsIn(Routes routes) {
-        return routes.originGroups().stream()
-                .flatMap(group -> group.addresses().stream())
-                .map(OriginAddress::withoutPath)
-                .distinct()
-                .toList();
+        return routes.origins().stream().map(OriginAddress::withoutPath).distinct().toList();
     }
 
     private Origins parse(String text) {

@@ -5,23 +5,24 @@ import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.neurod.common.config.ConfigText;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Manages the numbered versions of the origins.yaml that all nodes of the cluster share. The
@@ -38,12 +39,6 @@ import java.util.stream.Stream;
  * thread. The other methods block and are thread-safe.
  */
 public final class ClusterConfig {
-    /**
-     * The maximum size of a configuration file, which is half the size limit for values in the
-     * key-value store.
-     */
-    public static final int MAX_BYTES = 512 << 10;
-
     public static final String NODES = "neurocache/config/nodes/";
 
     private static final String CURRENT = "neurocache/config";
@@ -89,8 +84,10 @@ public final class ClusterConfig {
             return new Version(number, applied, stored.substring(header.end()));
         }
 
-        static Version of(Content content) {
-            return parse(ClusterStore.text(content));
+        static Version of(Content content) throws IOException {
+            return content instanceof Content.Value(ByteString value)
+                    ? parse(ConfigText.decode(value))
+                    : NONE;
         }
 
         /**
@@ -169,25 +166,32 @@ public final class ClusterConfig {
      * @throws InterruptedException if the thread is interrupted while waiting
      */
     public Optional<Version> version(long number) throws IOException, InterruptedException {
-        return Stream.concat(history().stream(), Stream.of(Version.NONE))
-                .filter(each -> each.number() == number)
-                .findFirst();
+        Version current = current();
+        Version found =
+                number == current.number() ? current : Version.of(store.read(HISTORY + number));
+        return found.number() == number ? Optional.of(found) : Optional.empty();
     }
 
     /**
-     * Returns the current version and the retained earlier versions, newest first.
+     * Returns when the current version and the retained earlier versions were applied, by their
+     * numbers and newest first.
      *
      * @throws IOException if this node's Raft server does not respond
      * @throws InterruptedException if the thread is interrupted while waiting
      */
-    public List<Version> history() throws IOException, InterruptedException {
-        List<Version> versions = new ArrayList<>();
+    public SequencedMap<Long, Instant> history() throws IOException, InterruptedException {
+        SequencedMap<Long, Instant> versions = new LinkedHashMap<>();
         Version next = current();
         while (next.number() > 0) {
-            versions.add(next);
+            versions.put(next.number(), next.applied());
             next = Version.of(store.read(HISTORY + (next.number() - 1)));
         }
         return versions;
+    }
+
+    /** Returns the reason why the cluster cannot store a file of this size, if there is one. */
+    public List<String> sizeErrors(String text) {
+        return ConfigText.sizeErrors(text, cluster.status().clusterVersion());
     }
 
     /**
@@ -216,7 +220,7 @@ public final class ClusterConfig {
         }
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Version next = new Version(base + 1, now, text);
-        return store.replace(CURRENT, old, ByteString.utf8(next.stored()))
+        return store.replace(CURRENT, old, ConfigText.encode(next.stored()))
                 ? Optional.of(next)
                 : Optional.empty();
     }

@@ -167,7 +167,7 @@ final class PurgeScope {
         List<String> words = PatternWords.of(pattern);
         List<String> named = words.stream().map(word -> word.replace(",", "")).toList();
         if (named.isEmpty()
-                || named.size() > Routes.MAX_ROUTES
+                || named.size() > Routes.MAX_SITES
                 || !named.stream().allMatch(this::isServedName)) {
             return purge(withOwnHost(permittedHosts()), urls, isSoft);
         }

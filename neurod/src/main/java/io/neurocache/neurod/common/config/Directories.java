@@ -3,15 +3,17 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.model.config.DirectorySettings;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds mistakes in the use of directories as origins. */
 final class Directories {
@@ -22,18 +24,25 @@ final class Directories {
 
     /** Adds an error for each directory from which visitors could download the node's secrets. */
     static void checkSecrets(Settings settings, Origins origins, ConfigErrors errors) {
-        for (Routes.Listed listed : origins.routes().all()) {
-            Directory directory = listed.rule().directory();
-            if (directory == null) {
-                continue;
-            }
+        List<Directory> directories =
+                origins.routes().rules().stream()
+                        .flatMap(rule -> Stream.ofNullable(rule.directory()))
+                        .toList();
+        if (directories.isEmpty()) {
+            return;
+        }
+        Map<Path, Path> realSecrets = new LinkedHashMap<>();
+        for (Path secret : secrets(settings, origins)) {
+            realSecrets.put(secret, SharedFiles.real(secret.toAbsolutePath().normalize()));
+        }
+        for (Directory directory : directories) {
             Path root = SharedFiles.real(Path.of(directory.path()));
-            for (Path secret : secrets(settings, origins)) {
-                if (exposes(root, SharedFiles.real(secret.toAbsolutePath().normalize()))) {
+            for (Map.Entry<Path, Path> secret : realSecrets.entrySet()) {
+                if (exposes(root, secret.getValue())) {
                     errors.add(
                             "origin " + ConfigErrors.quoted(directory.path()),
                             "visitors could download "
-                                    + secret
+                                    + secret.getKey()
                                     + "; serve a directory that contains only public files");
                 }
             }

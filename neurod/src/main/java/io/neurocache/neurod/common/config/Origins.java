@@ -192,7 +192,8 @@ public record Origins(
                                 RuleWarnings.of(rule).stream()
                                         .map(text ->
                                                 file + ":" + rule.source().line() + ": " + text));
-        return Stream.concat(flaws.stream().map(RuleFlaw::toString), ofRules).distinct().toList();
+        return RuleWarnings.shortened(
+                Stream.concat(flaws.stream().map(RuleFlaw::toString), ofRules).distinct().toList());
     }
 
     /**
@@ -205,11 +206,12 @@ public record Origins(
                 Stream.concat(
                         flaws.stream().filter(RuleFlaw::isError),
                         RuleFlaw.added(earlier.flaws, flaws).stream());
-        return Stream.concat(
-                        shown.map(RuleFlaw::message),
-                        ruleWarnings().filter(each -> !known.contains(each)).sorted())
-                .distinct()
-                .toList();
+        return RuleWarnings.shortened(
+                Stream.concat(
+                                shown.map(RuleFlaw::message),
+                                ruleWarnings().filter(each -> !known.contains(each)).sorted())
+                        .distinct()
+                        .toList());
     }
 
     private Stream<String> ruleWarnings() {
@@ -242,9 +244,7 @@ public record Origins(
     }
 
     private static Stream<Rule> ownRules(Routes routes) {
-        return routes.all().stream()
-                .map(Routes.Listed::rule)
-                .filter(rule -> rule.source().preset().isEmpty());
+        return routes.rules().stream().filter(rule -> rule.source().preset().isEmpty());
     }
 
     private String certificate(String host) {

@@ -107,6 +107,9 @@ public final class OriginsFile {
             String text,
             @Nullable SharedFiles sharedFiles,
             ConfigErrors errors) {
+        if (!RuleLimits.check(file, inLongForm(root), errors)) {
+            return Origins.NONE;
+        }
         RemovedSettings.reject(file, root, errors);
         YamlMapping mapping =
                 YamlMapping.of(file, errors, inLongForm(root), "the file", FILE_KEYS, sharedFiles);

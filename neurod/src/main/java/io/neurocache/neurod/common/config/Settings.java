@@ -153,11 +153,13 @@ public record Settings(
      * @throws ConfigException if the text or any of those files is invalid
      */
     public void checkClusterOrigins(String text, String replaced) throws ConfigException {
-        var existing = new ConfigErrors();
-        OriginsFile.parseShared(replaced, sharedFiles, existing);
         var errors = new ConfigErrors();
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
-        errors.rejectFlaws(existing.flaws());
+        if (errors.flaws().stream().anyMatch(RuleFlaw::isError)) {
+            var existing = new ConfigErrors();
+            OriginsFile.parseShared(replaced, sharedFiles, existing);
+            errors.rejectFlaws(existing.flaws());
+        }
         requireUsable(parsed, errors);
     }
 
@@ -305,7 +307,7 @@ public record Settings(
         line.append(" raft-listen=").append(raftListen);
         line.append(" raft-security=").append(admitsAnonymous() ? "mtls-or-anonymous" : "mtls");
         line.append(" edge-listen=").append(listen);
-        line.append(" routes=").append(origins.routes().all().size());
+        line.append(" routes=").append(origins.routes().rules().size());
         line.append(" drain-delay=").append(Units.formatDuration(drainDelay));
         limits.values()
                 .forEach((limit, value) ->

@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -258,7 +257,7 @@ final class TrafficCheck {
         clientErrors.add(requests, total.requests(List.of(Outcome.ERROR)));
         maintenancePages.add(
                 requests,
-                activeOrigins(edge.routes()).stream()
+                edge.routes().origins().stream()
                         .mapToLong(address ->
                                 edge.originStats(address).calls(OriginStats.Result.MAINTENANCE))
                         .sum());
@@ -275,13 +274,6 @@ final class TrafficCheck {
         }
     }
 
-    private static Set<OriginAddress> activeOrigins(Routes routes) {
-        Set<OriginAddress> active = new LinkedHashSet<>();
-        routes.all().forEach(listed -> active.addAll(listed.route().origins()));
-        return active;
-    }
-
-    /** Returns whether an origin belongs to one of the sites that refuse the node. */
     private static boolean refusesNode(
             Routes routes, OriginAddress address, List<OriginRefusals.Refusal> refusals) {
         return refusals.stream()
@@ -297,7 +289,7 @@ final class TrafficCheck {
     private void origins(
             List<Finding> findings, Set<String> ended, List<OriginRefusals.Refusal> refusals) {
         Routes routes = edge.routes();
-        Set<OriginAddress> active = activeOrigins(routes);
+        Set<OriginAddress> active = routes.origins();
         originErrors.keySet().retainAll(active);
         down.retainAll(active);
         for (OriginAddress address : active) {
