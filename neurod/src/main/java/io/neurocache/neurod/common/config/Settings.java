@@ -151,12 +151,15 @@ public record Settings(
      * @throws ConfigException if the text or any of those files is invalid
      */
     public void checkClusterOrigins(String text, String replaced) throws ConfigException {
-        ConfigErrors existing = ConfigErrors.forUse();
-        OriginsFile.parseShared(replaced, sharedFiles, existing);
         var errors = new ConfigErrors();
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
-        errors.rejectFlaws(existing.flaws());
-        errors.rejectFiles(errors.files, existing.files);
+        if (errors.flaws().stream().anyMatch(RuleFlaw::isError)
+                || !errors.files.introducedSince(SiteFiles.NONE).isEmpty()) {
+            ConfigErrors existing = ConfigErrors.forUse();
+            OriginsFile.parseShared(replaced, sharedFiles, existing);
+            errors.rejectFlaws(existing.flaws());
+            errors.rejectFiles(errors.files, existing.files);
+        }
         requireUsable(parsed, errors);
     }
 
@@ -327,7 +330,7 @@ public record Settings(
         line.append(" raft-listen=").append(raftListen);
         line.append(" raft-security=").append(admitsAnonymous() ? "mtls-or-anonymous" : "mtls");
         line.append(" edge-listen=").append(listen);
-        line.append(" routes=").append(origins.routes().all().size());
+        line.append(" routes=").append(origins.routes().rules().size());
         line.append(" drain-delay=").append(Units.formatDuration(drainDelay));
         limits.values()
                 .forEach((limit, value) ->

@@ -126,6 +126,12 @@ final class SiteDefaultsTest {
     }
 
     @Test
+    void theRoutesCountForEverySite() {
+        String routes = "routes: [" + "{ path: /a, ttl: 1m },".repeat(501) + "]";
+        assertThatThrownBy(() -> read(routes, routes)).hasMessageContaining("has 1002 routes");
+    }
+
+    @Test
     void theEditorCreatesAndChangesTheDefaults() throws Exception {
         String all = SiteEditor.ALL_SITES;
         SiteEditor banned =
