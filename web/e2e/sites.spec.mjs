@@ -37,6 +37,7 @@ test("the cached pages come first, and a scraper is three clicks away", async ({
     await expect(page.getByTestId("saved")).toHaveText(
         /^In the last hour, the cache served 20\.0 KiB and saved the origin 20 requests, or about .+ of work\.$/,
     );
+    await expect(page.getByTitle("All response bodies")).toHaveText(/^Sent \d+(\.\d)? KiB$/);
     await expect(page.getByText("not trusted by browsers")).toBeVisible();
     await button(page, "To origin").click();
     await expect(page.getByRole("row", { name: "203.0.113.7" })).toContainText("68 %");

@@ -1,4 +1,4 @@
-import { NO_DATA } from "../domain/format";
+import { bytes, NO_DATA } from "../domain/format";
 import { shortOrigin } from "../domain/routes";
 import {
     certificateOf,
@@ -58,6 +58,9 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
                             </b>
                         </span>
                     )}
+                    <span title={`All response bodies in the last ${period}, cached or not`}>
+                        Sent <b>{bytes(site.bytes)}</b>
+                    </span>
                 </p>
                 {canModify ? (
                     <div className="buttons">

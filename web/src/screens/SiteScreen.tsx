@@ -15,7 +15,7 @@ import { SiteDialog } from "../components/SiteDialog";
 import { TableScroll } from "../components/TableScroll";
 import { TopList } from "../components/TopList";
 import { removeSite } from "../domain/changes";
-import { count, duration, nodeName } from "../domain/format";
+import { bytes, count, duration, nodeName } from "../domain/format";
 import {
     describeSavings,
     type ListName,
@@ -280,6 +280,9 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                         <th scope="col" className="number wide-only">
                             Errors
                         </th>
+                        <th scope="col" className="number wide-only">
+                            Sent
+                        </th>
                         <th scope="col">Certificate</th>
                     </tr>
                 </thead>
@@ -296,6 +299,7 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                             <td className="number wide-only">{count(each.origin)}</td>
                             <td className="number wide-only">{count(each.requests)}</td>
                             <td className="number wide-only">{count(each.errors)}</td>
+                            <td className="number wide-only">{bytes(each.bytes)}</td>
                             <td>
                                 <Certificate site={each} />
                             </td>

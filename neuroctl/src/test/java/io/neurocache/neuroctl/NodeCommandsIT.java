@@ -314,7 +314,7 @@ class NodeCommandsIT {
                  "sites":[{"site":"a.example","requests":1000,"cached":999,"origin":4,"errors":1,
                    "pages":{"requests":9,"views":3,"cached":2,"obstacle":
                      {"site":"a.example","title":"Cookie \\u001b","text":"Fix it."}},
-                   "saved_bytes":1288490189,"saved_ms":2460000,"hosts":[
+                   "bytes":3221225472,"saved_bytes":1288490189,"saved_ms":2460000,"hosts":[
                    {"host":"a.example","certificate":"until May","expires_ms":5},
                    {"host":"www.a.example","certificate":"until April","expires_ms":4}]},{"site":"b.example","pages":{}},
                    {"site":"bucket.example","requests":12,"cached":9,"misses":1,"pages":{}}],
@@ -334,10 +334,10 @@ class NodeCommandsIT {
                 targets);
         assertEquals(
                 """
-                SITE            CACHED VIEWS              CACHED BYTES  TIME SAVED  REQUESTS  CACHED  TO ORIGIN  ERRORS  CERTIFICATE
-                a.example       66 % (2 of 3 page views)  1.2 GiB       41 min      1000      999     4          1       until April
-                b.example       no page views             0 B           -           0         0       0          0       -
-                bucket.example  90 % (9 of 10 requests)   0 B           -           12        9       0          0       -
+                SITE            CACHED VIEWS              BYTES    CACHED BYTES  TIME SAVED  REQUESTS  CACHED  TO ORIGIN  ERRORS  CERTIFICATE
+                a.example       66 % (2 of 3 page views)  3.0 GiB  1.2 GiB       41 min      1000      999     4          1       until April
+                b.example       no page views             0 B      0 B           -           0         0       0          0       -
+                bucket.example  90 % (9 of 10 requests)   0 B      0 B           -           12        9       0          0       -
 
                 Largest obstacle for a.example: Cookie \\u001b
                   Fix it.
@@ -847,6 +847,27 @@ class NodeCommandsIT {
         assertEquals(
                 0, run("cache", "warm", "--from-log", log.toString(), "--site", site, "--dry-run"));
         assertEquals("http://b.example/x\n", out.toString(UTF_8));
+    }
+
+    @Test
+    void warmingTakesTheHostsFromAVhostCombinedLog(@TempDir Path logs) throws IOException {
+        String line =
+                "%s ::1 - - [23/Dec/2026:14:00:00 +0000] \"GET %s HTTP/1.1\" 200 5 \"-\" \"-\"\n";
+        Path log =
+                Files.writeString(
+                        logs.resolve("vhost.log"),
+                        line.formatted("a.example:443", "/1")
+                                + line.formatted("b.example:80", "/2")
+                                + line.formatted("b.example:8443", "/3"));
+        assertEquals(0, run("cache", "warm", "--from-log", log.toString(), "--dry-run"));
+        assertThat(out.toString(UTF_8).lines())
+                .containsExactlyInAnyOrder(
+                        "https://a.example/1", "http://b.example/2", "https://b.example:8443/3");
+        out.reset();
+        String site = "--site=https://b.example";
+        assertEquals(0, run("cache", "warm", "--from-log", log.toString(), site, "--dry-run"));
+        assertThat(out.toString(UTF_8).lines())
+                .containsExactlyInAnyOrder("https://b.example/2", "https://b.example/3");
     }
 
     @Test

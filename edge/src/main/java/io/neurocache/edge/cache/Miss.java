@@ -465,6 +465,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         }
         finish(() -> {
             originLog.recordFill(request, result);
+            exchange.heldBack(clock.nanoTime() - result.source().headNanos());
             filledVary = result.vary();
             // If the response came from another node's cache, report a hit so that the requesting
             // peer knows that the origin was not contacted.

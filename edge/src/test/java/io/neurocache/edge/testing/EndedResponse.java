@@ -78,6 +78,12 @@ public final class EndedResponse extends RequestRecord {
         return this;
     }
 
+    /** Sets how long the node kept the response after the origin's headers had arrived. */
+    public EndedResponse heldBack(int micros) {
+        heldMicros = micros;
+        return this;
+    }
+
     public EndedResponse measured(long bytes, long headNanos, long totalNanos) {
         bodyBytes = bytes;
         firstByteNanos = headNanos;

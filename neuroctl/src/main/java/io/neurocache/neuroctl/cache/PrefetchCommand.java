@@ -96,13 +96,16 @@ public sealed interface PrefetchCommand extends Action {
 
         private static final Pattern COMBINED = Pattern.compile("\"GET (/\\S*) HTTP/[^\"]*\" 200 ");
 
+        /** Matches the start of a line in the combined format that follows a host and a port. */
+        private static final Pattern VHOST = Pattern.compile("(\\S+):(\\d+) \\S+ \\S+ \\S+ \\[");
+
         @Option(
                 names = "--from-log",
                 required = true,
                 paramLabel = "FILE",
                 description =
-                        "Access log in NeuroCache or combined format, optionally gzipped. Use - for"
-                                + " stdin.")
+                        "Access log in NeuroCache, combined or vhost-combined format, optionally"
+                                + " gzipped. Use - for stdin.")
         String file = "";
 
         @Option(
@@ -137,7 +140,7 @@ public sealed interface PrefetchCommand extends Action {
                                             StandardCharsets.UTF_8))) {
                 CacheName site = CacheName.of(siteUrl);
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    if (!site.isPage() && !line.startsWith("{") && COMBINED.matcher(line).find()) {
+                    if (!site.isPage() && lacksHost(line)) {
                         site = onlySite(io);
                     }
                     String page = page(line, site);
@@ -168,6 +171,12 @@ public sealed interface PrefetchCommand extends Action {
                     "requested "
                             + pages.size()
                             + " pages; run neuroctl cache ls to see what has been cached");
+        }
+
+        private static boolean lacksHost(String line) {
+            return !line.startsWith("{")
+                    && COMBINED.matcher(line).find()
+                    && !VHOST.matcher(line).lookingAt();
         }
 
         private static CacheName onlySite(Io io) throws IOException {
@@ -207,7 +216,27 @@ public sealed interface PrefetchCommand extends Action {
             if (!request.find() || request.group(1).contains("=REDACTED")) {
                 return "";
             }
-            return site.scheme() + "://" + site.host() + request.group(1);
+            String start = schemeAndHost(line, site);
+            return start.isEmpty() ? "" : start + request.group(1);
+        }
+
+        /**
+         * Returns the start of the URL for a line in a combined format, or an empty string if the
+         * line is not for the selected site.
+         */
+        private static String schemeAndHost(String line, CacheName site) {
+            Matcher logged = VHOST.matcher(line);
+            if (!logged.lookingAt()) {
+                return site.scheme() + "://" + site.host();
+            }
+            String host = logged.group(1);
+            if (site.isPage()) {
+                // Ignore the port, because the log may come from a server behind a proxy.
+                boolean isWanted = host.equalsIgnoreCase(site.host().replaceFirst(":\\d+$", ""));
+                return isWanted ? site.scheme() + "://" + site.host() : "";
+            }
+            String scheme = logged.group(2).equals("80") ? "http://" : "https://";
+            return scheme + CacheName.of(scheme + host + ":" + logged.group(2)).host();
         }
     }
 

@@ -109,7 +109,7 @@ public final class TopCommand implements Action.OnEdge {
             io.object(new Report(traffic, findings));
         } else {
             String header =
-                    "SITE,CACHED VIEWS,CACHED BYTES,TIME SAVED,REQUESTS,CACHED,TO"
+                    "SITE,CACHED VIEWS,BYTES,CACHED BYTES,TIME SAVED,REQUESTS,CACHED,TO"
                             + " ORIGIN,ERRORS,CERTIFICATE";
             io.out().table(header, traffic.sites(), TopCommand::row);
             io.out().lines(FindingText.obstacles(traffic.sites(), count));
@@ -137,6 +137,7 @@ public final class TopCommand implements Action.OnEdge {
         return List.of(
                 site.site(),
                 CachedShare.of(List.of(site)).cell(),
+                Output.size(site.bytes()),
                 Output.size(site.savedBytes()),
                 site.savedMs() == 0 ? "-" : Output.duration(site.savedMs()),
                 site.requests(),

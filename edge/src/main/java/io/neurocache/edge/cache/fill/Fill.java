@@ -157,6 +157,7 @@ final class Fill implements OriginListener {
     private final Object client;
     private final long number;
     private final long startMillis;
+    private long headNanos;
     private final PurgeGuard purgeGuard;
     private final WaitingRequests waiting;
     private final FillDelivery delivery;
@@ -629,6 +630,7 @@ final class Fill implements OriginListener {
     /** Carries out the plan that {@link ResponseRules} chooses for a response. */
     @Override
     public void head(ResponseHead head, long bodyLength) {
+        headNanos = clock.nanoTime();
         UpstreamCall call = call();
         charge.responded(sourceOf(call), call.coverage().bodyBytes(bodyLength));
         Received received = receive(head, bodyLength);
@@ -732,8 +734,8 @@ final class Fill implements OriginListener {
         throw new InvariantViolation("a cache fill received a response without an upstream call");
     }
 
-    private static ResponseSource sourceOf(UpstreamCall call) {
-        return ResponseSource.of(call.peerInfo(), call.upstream());
+    private ResponseSource sourceOf(UpstreamCall call) {
+        return ResponseSource.of(call.peerInfo(), call.upstream(), headNanos);
     }
 
     /**

@@ -267,9 +267,11 @@ public final class PassThrough implements OriginListener {
         OriginCall origin = Objects.requireNonNull(call);
         postponed = new ArrayList<>();
         origin.pause();
+        long headNanos = clock.nanoTime();
         stopWaiting =
                 started.await(detail -> {
                     purgeDetail = detail;
+                    exchange.heldBack(clock.nanoTime() - headNanos);
                     respond(head, bodyLength);
                     runPostponed();
                     if (exchange.isWritable()) {

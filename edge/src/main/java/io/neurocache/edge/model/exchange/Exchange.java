@@ -234,6 +234,12 @@ public interface Exchange {
     default void describe(Outcome source, String upstream) {}
 
     /**
+     * Records how long the node has held a response back since the upstream's headers arrived, for
+     * example to inspect a page. Call this method just before the response starts.
+     */
+    default void heldBack(long nanos) {}
+
+    /**
      * Records the freshness and variant of the cached response that was selected. The values are
      * described by the {@link RequestRecord} methods with the same names.
      */

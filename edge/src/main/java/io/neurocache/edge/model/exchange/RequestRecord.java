@@ -28,6 +28,7 @@ public class RequestRecord {
     protected long bodyBytes;
     protected long nanos;
     protected long firstByteNanos;
+    protected int heldMicros;
     protected boolean isComplete;
     protected boolean isHtml;
     protected String abortCause = "";
@@ -125,6 +126,27 @@ public class RequestRecord {
      */
     public final long firstByteNanos() {
         return firstByteNanos;
+    }
+
+    /**
+     * Returns the time from receiving the request headers until the headers of an origin or peer
+     * arrived or the wait for them ended, in nanoseconds. The result is -1 if the request did not
+     * wait for either.
+     */
+    public final long upstreamNanos() {
+        boolean hasWaited =
+                switch (source) {
+                    case HIT, REFUSED, INTERIM, OPERATOR -> false;
+                    case PEER, REVALIDATED, MISS, PASS -> true;
+                    case STALE -> missed != null;
+                    case ERROR, LOCAL, TO_PEER ->
+                            !upstream.isEmpty() || (status == 0 && missed != null);
+                };
+        if (!hasWaited) {
+            return -1;
+        }
+        // A request that joins a fill may have arrived after the headers.
+        return status == 0 ? nanos : Math.max(0, firstByteNanos - heldMicros * 1000L);
     }
 
     /** Returns whether the whole response was passed to the transport. */

@@ -53,6 +53,11 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     }
 
     @Override
+    public final void heldBack(long heldNanos) {
+        heldMicros = Math.clamp(heldNanos / 1000, 0, Integer.MAX_VALUE);
+    }
+
+    @Override
     public final void selected(long fresh, long lifetime, Supplier<SelectedVariant> served) {
         variant = served;
         freshMillis = fresh;

@@ -14,6 +14,8 @@ public record AccessLogSettings(@Nullable Path file, Format format, boolean need
     public enum Format {
         JSON,
         /** The combined log format of Apache httpd and nginx. */
-        COMBINED
+        COMBINED,
+        /** The combined format after the host and port, like Apache httpd's vhost_combined. */
+        VHOST_COMBINED
     }
 }

@@ -112,7 +112,8 @@ enum Flag {
             "FILE",
             "File to write the access log to. Use - for stdout, or off to disable the log. Access"
                     + " logging is on by default if the node serves sites."),
-    ACCESS_LOG_FORMAT("FORMAT", "Access log format: json or combined. Default: json."),
+    ACCESS_LOG_FORMAT(
+            "FORMAT", "Access log format: json, combined or vhost-combined. Default: json."),
     SHORTEN_ADDRESSES(
             "",
             "Shorten visitors' IP addresses to /24 (IPv4) or /48 (IPv6) in the access log, the"

@@ -31,8 +31,8 @@ enum LineFormat {
             to.add("\",\"proto\":\"").add(protocol(response.protocol()));
             to.add("\",\"status\":").add(response.status(), 1);
             to.add(",\"bytes\":").add(response.bodyBytes(), 1);
-            long micros = response.nanos() / 1000;
-            to.add(",\"duration\":").add(micros / MICROS, 1).add(".").add(micros % MICROS, 6);
+            addSeconds(to.add(",\"duration\":"), response.nanos());
+            addSeconds(to.add(",\"origin_time\":"), response.upstreamNanos());
             to.add(",\"complete\":").add(response.isComplete() ? "true" : "false");
             to.add(",\"aborted\":\"").add(response.abortCause(), Escaping.JSON);
             to.add("\",\"cache\":\"").add(response.outcome().text());
@@ -56,6 +56,20 @@ enum LineFormat {
             to.add("\" \"").add(orDash(field(request, "User-Agent")), Escaping.HEX);
             to.add("\"\n");
         }
+    },
+    /** Puts the requested host and port in front of the combined format. */
+    VHOST_COMBINED {
+        @Override
+        void append(LineBuffer to, RequestRecord response, String client, long millis) {
+            String authority = response.request().authority();
+            // The host is not quoted, so a space in a malformed one would shift the other fields.
+            String host = authority.contains(" ") ? "-" : orDash(authority);
+            to.add(host, Escaping.HEX);
+            if (host.lastIndexOf(':') <= host.lastIndexOf(']')) {
+                to.add(response.visitor().scheme().equals("https") ? ":443" : ":80");
+            }
+            COMBINED.append(to.add(" "), response, client, millis);
+        }
     };
 
     private static final long MICROS = 1_000_000;
@@ -71,6 +85,16 @@ enum LineFormat {
      * @param millis when the response ended, in milliseconds since the epoch
      */
     abstract void append(LineBuffer to, RequestRecord response, String client, long millis);
+
+    /** Appends a time in seconds, or null if it is negative. */
+    private static void addSeconds(LineBuffer to, long nanos) {
+        if (nanos < 0) {
+            to.add("null");
+        } else {
+            long micros = nanos / 1000;
+            to.add(micros / MICROS, 1).add(".").add(micros % MICROS, 6);
+        }
+    }
 
     private static String protocol(HttpVersion version) {
         return switch (version) {

@@ -27,6 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class AccessLogTest {
@@ -60,13 +62,48 @@ class AccessLogTest {
                             "/a.js?v=1&token=abc&x", "Referer", "/?KEY=s", "User-Agent", "a\"b"));
         }
         assertEquals(
-                "{\"ts\":\"2026-12-23T16:20:01.023Z\",\"client_ip\":\"192.0.2.1\","
-                        + "\"method\":\"GET\",\"host\":\"www.example.com\","
-                        + "\"uri\":\"/a.js?v=1&token=REDACTED&x\",\"proto\":\"HTTP/2.0\","
-                        + "\"status\":200,\"bytes\":2326,\"duration\":1.000412,\"complete\":true,"
-                        + "\"aborted\":\"\",\"cache\":\"hit\",\"route\":\"\",\"origin\":\"\","
-                        + "\"referer\":\"/?KEY=REDACTED\",\"user_agent\":\"a\\u0022b\","
-                        + "\"request_id\":\"00000000000000ab\"}\n",
+                "{\"ts\":\"2026-12-23T16:20:01.023Z\",\"client_ip\":\"192.0.2.1\",\"method\":\"GET\",\"host\":\"www.example.com\",\"uri\":\"/a.js?v=1&token=REDACTED&x\",\"proto\":\"HTTP/2.0\",\"status\":200,\"bytes\":2326,\"duration\":1.000412,\"origin_time\":null,\"complete\":true,\"aborted\":\"\",\"cache\":\"hit\",\"route\":\"\",\"origin\":\"\",\"referer\":\"/?KEY=REDACTED\",\"user_agent\":\"a\\u0022b\",\"request_id\":\"00000000000000ab\"}\n",
+                Files.readString(file()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MISS, 200, 0, 0.002000",
+        "MISS, 200, 1500, 0.000500",
+        "MISS, 200, 9000, 0.000000",
+        "MISS, 0, 0, 1.000412",
+        "PASS, 500, 0, 0.002000",
+        "PEER, 200, 0, 0.002000",
+        "STALE, 200, 0, null",
+        "LOCAL, 403, 0, null"
+    })
+    void writesTheTimeUntilTheOriginsHeaders(
+            Outcome source, int status, int heldMicros, String seconds) throws IOException {
+        try (AccessLog log = open(Format.JSON)) {
+            log.responseEnded(EndedResponse.of(source, status, null).heldBack(heldMicros));
+        }
+        assertThat(file()).content().contains(",\"origin_time\":" + seconds + ",");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop.example, shop.example:443",
+        "shop.example:8443, shop.example:8443",
+        "[::1], [::1]:443",
+        "[::1]:8443, [::1]:8443",
+        "'', -:443",
+        "a b, -:443"
+    })
+    void putsTheHostAndPortBeforeTheCombinedFormat(String authority, String logged)
+            throws IOException {
+        var request = new RequestHead("GET", "https", authority, "/a", Fields.EMPTY);
+        try (AccessLog log = open(Format.VHOST_COMBINED)) {
+            log.responseEnded(EndedResponse.to(request, Outcome.HIT));
+        }
+        assertEquals(
+                logged
+                        + " 192.0.2.1 - - [23/Dec/2026:16:20:01 +0000] \"GET /a HTTP/2.0\" 200 2326"
+                        + " \"-\" \"-\"\n",
                 Files.readString(file()));
     }
 

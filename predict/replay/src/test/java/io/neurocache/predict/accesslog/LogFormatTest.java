@@ -67,7 +67,7 @@ class LogFormatTest {
         String line =
                 "{\"ts\":\"2025-10-10T13:55:36.023Z\",\"client_ip\":\"192.0.2.7\",\"method\":\"GET\","
                     + "\"host\":\"example.com\",\"uri\":\"/a\",\"status\":200,\"bytes\":23,"
-                    + "\"duration\":0.004000,\"cache\":\"%s\"}";
+                    + "\"duration\":0.004000,\"origin_time\":null,\"cache\":\"%s\"}";
         assertEquals(
                 new LogEntry(
                         Kind.CACHEABLE,
