@@ -10,6 +10,7 @@ import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,7 @@ class TokenCommandsIT {
     private volatile Content stored = new Content.Absent();
     private volatile List<Reply.PendingNode> pending = List.of();
     private volatile long purgeIndex = 2;
+    private volatile int clusterVersion = TokenList.SITE_SINCE;
     private FakeServer server;
     private HttpServer edge;
 
@@ -57,8 +60,26 @@ class TokenCommandsIT {
                     exchange.getResponseBody().write(session);
                     exchange.close();
                 });
+        serve("/admin/sites", _ -> "{\"sites\":[{\"host\":\"a.test\"},{\"host\":\"any.test\"}]}");
+        serve(
+                "/admin/traffic",
+                query ->
+                        "{\"sites\":[{\"hosts\":[{\"host\":\"%s\"}]}]}"
+                                .formatted(query.contains("any.test") ? "*" : "a.test"));
         edge.start();
         server = new FakeServer(request -> Optional.of(reply(request)));
+    }
+
+    private void serve(String path, UnaryOperator<String> byQuery) {
+        edge.createContext(
+                path,
+                exchange -> {
+                    String query = String.valueOf(exchange.getRequestURI().getQuery());
+                    byte[] body = byQuery.apply(query).getBytes(UTF_8);
+                    exchange.sendResponseHeaders(200, body.length);
+                    exchange.getResponseBody().write(body);
+                    exchange.close();
+                });
     }
 
     @AfterEach
@@ -86,7 +107,25 @@ class TokenCommandsIT {
                                             "127.0.0.1:" + edge.getAddress().getPort(),
                                             Reply.MemberKind.VOTER,
                                             false)));
-            case ServerRequest.Status _ -> new Reply.Status(HealthTest.status(1, "leader"));
+            case ServerRequest.Status _ ->
+                    new Reply.Status(
+                            new NodeStatus(
+                                    1,
+                                    "1",
+                                    5,
+                                    "leader",
+                                    7,
+                                    1,
+                                    9,
+                                    9,
+                                    9,
+                                    0,
+                                    2,
+                                    1,
+                                    0,
+                                    List.of(),
+                                    clusterVersion,
+                                    2));
             default -> new Reply.Purged(purgeIndex, false, pending);
         };
     }
@@ -168,6 +207,32 @@ class TokenCommandsIT {
         assertThat(err.toString(UTF_8))
                 .contains("--edge-listen", "on this machine: neuroctl login https://127.0.0.1:")
                 .doesNotContain("on another machine");
+    }
+
+    @Test
+    void aSiteBecomesPartOfTheScope() {
+        assertEquals(0, run("token", "create", "--scope=purge", "--site=A.test"));
+        assertEquals(0, run("token", "create", "--scope=read", "--site=a.test"));
+        assertEquals(2, run("token", "create", "--scope=admin", "--site=a.test"));
+        assertEquals(2, run("token", "create", "--scope=upload", "--site=a.test"));
+        assertEquals(2, run("token", "create", "--scope=read", "--site=a.test", "--prefix=a/"));
+        assertEquals(2, run("token", "create", "--scope=read", "--site=a.test", "--site=b.test"));
+        assertEquals(2, run("token", "create", "--scope=read", "--site=any.test"));
+        for (String unknown : List.of("", "b.test", "https://a.test", "a.test b")) {
+            assertEquals(3, run("token", "create", "--scope=purge", "--site", unknown));
+        }
+        assertThat(TokenList.of(stored).tokens())
+                .map(TokenList.Token::scope)
+                .containsExactly("purge:site:a.test", "read:site:a.test");
+    }
+
+    /** An older node would confirm the token's purges by tag without removing anything. */
+    @Test
+    void aSitesTokenWaitsUntilNoOlderNodeCanBeInTheCluster() {
+        clusterVersion = TokenList.SITE_SINCE - 1;
+        assertEquals(4, run("token", "create", "--scope=purge", "--site=a.test"));
+        assertThat(err.toString(UTF_8)).contains("neuroctl cluster finalize");
+        assertThat(TokenList.of(stored).tokens()).isEmpty();
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
@@ -55,9 +56,11 @@ public sealed interface TokenCommand extends Action {
     @Command(
             name = "token create",
             header = "Create and print a token that is valid on all nodes.",
-            customSynopsis = "--scope read|upload|purge|admin [--prefix P] [--name TEXT]",
+            customSynopsis =
+                    "--scope read|upload|purge|admin [--site HOST | --prefix P] [--name TEXT]",
             footer = {
                 "neuroctl token create --scope purge --name \"deploy script\"",
+                "neuroctl token create --scope purge --site shop.example",
                 "neuroctl token create --scope upload --prefix gradle/",
                 "neuroctl token create --scope read > /etc/prometheus/neurocache-token"
             })
@@ -85,6 +88,17 @@ public sealed interface TokenCommand extends Action {
                                 + " purge) or admin.")
         Scope scope = Scope.READ;
 
+        // This field is a list so that a second --site can be rejected instead of silently
+        // replacing
+        // the first.
+        @Option(
+                names = "--site",
+                paramLabel = "HOST",
+                hideParamSyntax = true,
+                description =
+                        "Limit a read or purge token to the figures and pages of this host's site.")
+        List<String> sites = List.of();
+
         @Option(
                 names = "--prefix",
                 paramLabel = "P",
@@ -108,7 +122,7 @@ public sealed interface TokenCommand extends Action {
                 throw CommandException.usage(
                         "--name must be a single line of at most 100 characters");
             }
-            String scopeName = scopeName();
+            String scopeName = sites.isEmpty() ? scopeName() : scopeOnSite(io);
             String urls = urls(io);
             SecureRandom random = new SecureRandom();
             byte[] bytes = new byte[SECRET_BYTES];
@@ -172,6 +186,41 @@ public sealed interface TokenCommand extends Action {
                                 + " slash");
             }
             return label + TokenList.OBJECTS + prefix.replaceFirst("^/cache/", "");
+        }
+
+        private String scopeOnSite(Io io) throws IOException {
+            if (scope != Scope.READ && scope != Scope.PURGE) {
+                throw CommandException.usage("--site requires --scope read or --scope purge");
+            }
+            if (sites.size() > 1 || prefix != null) {
+                throw CommandException.usage(
+                        "--site cannot be repeated or combined with --prefix",
+                        "create a token for each site");
+            }
+            String host = sites.getFirst().strip().toLowerCase(Locale.ROOT);
+            if (io.edge().sites().stream().noneMatch(site -> site.host().equals(host))) {
+                throw CommandException.notFound(
+                        "no site has the host \"" + Output.printable(host) + "\"",
+                        "enter a host as neuroctl site list shows it, without a scheme or port");
+            }
+            if (isOfDefaultSite(host, io)) {
+                throw CommandException.usage(
+                        "a token cannot be limited to the default site, which also serves /cache/",
+                        "give the client's hosts a site of their own");
+            }
+            if (io.client().status().clusterVersion() < TokenList.SITE_SINCE) {
+                throw CommandException.tryLater(
+                        "--site requires cluster version " + TokenList.SITE_SINCE,
+                        "upgrade all nodes, and then run neuroctl cluster finalize");
+            }
+            return scope.name().toLowerCase(Locale.ROOT) + TokenList.SITE + host;
+        }
+
+        private static boolean isOfDefaultSite(String host, Io io) throws IOException {
+            String path = EdgeClient.query("/admin/traffic", "site", host, "limit", "1");
+            return io.edge().json(path, AdminReply.Traffic.class).sites().stream()
+                    .flatMap(site -> site.hosts().stream())
+                    .anyMatch(each -> each.host().equals("*"));
         }
 
         /**

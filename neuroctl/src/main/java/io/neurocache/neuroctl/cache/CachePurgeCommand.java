@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.cache;
 
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
@@ -187,6 +188,18 @@ public final class CachePurgeCommand implements Action.OnEdge {
      */
     private String countAndConfirm(Io io) throws IOException {
         Count count = countIfAllowed(io);
+        String site = count == null ? siteOfToken(io) : "";
+        if (!site.isEmpty()) {
+            if (includesUploads) {
+                throw new CommandException(
+                        ExitCode.UNAUTHORIZED,
+                        "Unauthorized: this token is valid only for the site " + site,
+                        "to purge that site, leave out --uploads");
+            }
+            String pages = isAll ? "everything" : "all matching pages";
+            io.confirm(pages + " of " + site + " would be purged on all nodes");
+            return ": " + pages + " of " + site;
+        }
         if (count == null || count.objects() > 0 || !count.isComplete()) {
             io.confirm(
                     (count == null ? "all matching objects" : count)
@@ -194,6 +207,18 @@ public final class CachePurgeCommand implements Action.OnEdge {
                             + effectOnUploads());
         }
         return count == null ? "; a token is required to count the objects" : ": " + count;
+    }
+
+    /** Returns the site to which the client's token is limited, or an empty string. */
+    private static String siteOfToken(Io io) throws IOException {
+        EdgeClient.Response response = io.edge().get("/admin/session");
+        String body = response.text();
+        if (response.status() != 200) {
+            return "";
+        }
+        String[] parts =
+                AdminJson.read(body, AdminReply.Session.class).scope().split(TokenList.SITE, 2);
+        return parts.length == 2 ? parts[1] : "";
     }
 
     private String effectOnUploads() {
@@ -207,7 +232,8 @@ public final class CachePurgeCommand implements Action.OnEdge {
 
     /**
      * Counts the matching objects, or returns null if the client is not authorized to do so. A
-     * loopback client without a token may purge objects but may not count them.
+     * loopback client without a token may purge objects but may not count them, and neither may a
+     * token that is limited to a site.
      */
     private @Nullable Count countIfAllowed(Io io) throws IOException {
         try {

@@ -8,12 +8,14 @@ import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.RequestReader;
+import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.handler.access.DashboardHosts;
 import io.neurocache.edge.handler.access.LoopbackRight;
+import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -54,6 +56,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -61,7 +64,9 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Serves the operator endpoints: {@code /health}, {@code /metrics}, the event stream at {@code
  * /wire}, the dashboard at {@code /ui/}, and the JSON API under {@code /admin/}. It checks each
- * request's method and the client's access {@link Scope} before dispatching the request.
+ * request's method and the client's access {@link Scope} before dispatching the request. A token
+ * that is limited to a site passes none of these checks, and is accepted only where {@link
+ * SiteQueries} confines it.
  *
  * <p>Requests are handled on the exchange's event loop. {@link #ready}, {@link #draining} and
  * {@link #replaceOrigins} may be called from any thread.
@@ -263,16 +268,17 @@ public final class OperatorHandler implements ExchangeHandler {
                             Scope.ADMIN,
                             _ -> configs.start(exchange, () -> clearCookies(exchange)));
             case "/admin/slab" -> json(exchange, _ -> slab());
-            case "/admin/traffic" -> searches.json(exchange, read(exchange), trafficApi::lists);
-            case "/admin/findings" -> searches.json(exchange, read(exchange), trafficApi::findings);
-            case "/admin/audit" -> searches.json(exchange, read(exchange), trafficApi::audit);
+            case "/admin/traffic" -> searches.json(exchange, readSite(exchange), trafficApi::lists);
+            case "/admin/findings" ->
+                    searches.json(exchange, readSite(exchange), trafficApi::findings);
+            case "/admin/audit" -> searches.json(exchange, readSite(exchange), trafficApi::audit);
             case "/admin/checks" -> samples.json(exchange, read(exchange), _ -> Audits.of(edge));
             case "/admin/sample" ->
                     samples.json(exchange, readSecrets(exchange), trafficApi::sample);
             case "/admin/counts" -> samples.json(exchange, read(exchange), trafficApi::counts);
             case "/admin/top" -> catalogApi.top(exchange, read(exchange));
             case "/admin/object" -> catalogApi.object(exchange, read(exchange));
-            case "/admin/explain" -> explain(exchange, read(exchange));
+            case "/admin/explain" -> explain(exchange);
             case "/admin/purge" -> catalogApi.count(exchange, read(exchange));
             case "/admin/host" -> json(exchange, _ -> diagnosticsApi.host());
             case "/admin/objects" -> catalogApi.list(exchange, readSecrets(exchange));
@@ -322,6 +328,27 @@ public final class OperatorHandler implements ExchangeHandler {
         requireMethod(exchange, "GET", "GET, HEAD");
         require(Scope.READ, exchange);
         return Query.of(exchange.request().target());
+    }
+
+    /**
+     * Works like {@link #read}, but also accepts a token that is limited to a site. The response
+     * must be limited to the site in the {@code site} parameter of the result.
+     */
+    private Query readSite(Exchange exchange) throws RequestException {
+        return read(exchange, onlySite(exchange));
+    }
+
+    private Query read(Exchange exchange, @Nullable SiteQueries site) throws RequestException {
+        if (site == null) {
+            return read(exchange);
+        }
+        requireMethod(exchange, "GET", "GET, HEAD");
+        return site.confine(Query.of(exchange.request().target()));
+    }
+
+    private @Nullable SiteQueries onlySite(Exchange exchange) {
+        SiteGrant grant = accessControl.siteGrant(Scope.READ, exchange.request());
+        return grant == null ? null : new SiteQueries(grant, origins.routes());
     }
 
     private Query readSecrets(Exchange exchange) throws RequestException {
@@ -498,7 +525,7 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private Scope checkedScope(Exchange exchange) {
         Scope scope = accessControl.scopeOf(exchange.request());
-        return scope == null ? Scope.READ : scope; // Null if the token was just revoked.
+        return scope == null ? Scope.READ : scope; // Null for a site's or a revoked token.
     }
 
     private void session(Exchange exchange) throws RequestException {
@@ -507,7 +534,11 @@ public final class OperatorHandler implements ExchangeHandler {
         boolean isSecure = exchange.visitor().scheme().equals("https");
         switch (request.method()) {
             case "GET", "HEAD" -> {
-                String scope = Units.label(scopeOf(exchange));
+                SiteGrant grant = accessControl.siteGrant(Scope.READ, request);
+                String scope =
+                        grant == null
+                                ? Units.label(scopeOf(exchange))
+                                : Units.label(grant.scope()) + TokenList.SITE + grant.host();
                 var authority = cluster.security().requireSecret().authority();
                 Responses.json(
                         exchange,
@@ -642,14 +673,19 @@ public final class OperatorHandler implements ExchangeHandler {
                 scopeOf(exchange), accessControl.clusterToken(exchange.request()));
     }
 
-    private void explain(Exchange exchange, Query query) throws RequestException {
-        if (query.text("url").isBlank()) {
+    private void explain(Exchange exchange) throws RequestException {
+        SiteQueries site = onlySite(exchange);
+        Query query = read(exchange, site);
+        String url = query.text("url");
+        if (url.isBlank()) {
             throw new RequestException(
                     "The query parameter \"url\" is required and must be a URL or a path.");
         }
+        Function<String, UrlReport> explain =
+                name -> withoutPastOutage(edge.explain(name, typicalRequest(exchange)));
         UrlReport report;
         try {
-            report = withoutPastOutage(edge.explain(query.text("url"), typicalRequest(exchange)));
+            report = site == null ? explain.apply(url) : site.explain(url, explain);
         } catch (IllegalArgumentException e) {
             throw new RequestException("Invalid name: " + e.getMessage() + ".");
         }

@@ -10,6 +10,7 @@ import io.neurocache.edge.handler.access.AccessTokens;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.handler.access.BrowserSessions;
 import io.neurocache.edge.handler.access.ObjectGrant;
+import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.raft.ByteString;
@@ -124,6 +125,7 @@ public final class ClusterTokens {
     private void share() {
         Map<String, Scope> scopes = new HashMap<>();
         Map<String, ObjectGrant> grants = new HashMap<>();
+        Map<String, SiteGrant> siteGrants = new HashMap<>();
         for (TokenList.Token token : TokenList.of(current).tokens()) {
             if (authorities.get().stream().noneMatch(token::isOf)) {
                 continue;
@@ -136,9 +138,15 @@ public final class ClusterTokens {
                 if (Units.label(scope).equals(token.scope())) {
                     scopes.put(token.sha256(), scope);
                 }
+                String start = Units.label(scope) + TokenList.SITE;
+                if (scope != Scope.ADMIN && token.scope().startsWith(start)) {
+                    String host = token.scope().substring(start.length());
+                    siteGrants.put(token.sha256(), new SiteGrant(host, scope));
+                }
             }
         }
         tokens.replaceShared(scopes);
         tokens.replaceObjectGrants(grants);
+        tokens.replaceSiteGrants(siteGrants);
     }
 }

@@ -8,6 +8,8 @@ import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.handler.access.AccessTokens;
+import io.neurocache.edge.handler.access.AccessTokens.Scope;
+import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.raft.ByteString;
@@ -16,6 +18,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +65,29 @@ final class ClusterTokensTest {
         isRemoved = false;
         tokens.refresh();
         assertThat(accepts(created)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "purge:site:a.test, PURGE",
+        "read:site:a.test, READ",
+        "admin:site:a.test,",
+        "purge:zone:a.test,",
+        "read:/cache/read:site:a.test,"
+    })
+    void aTokenWithALimitIsNeverReadAsAnUnlimitedOne(String stored, @Nullable Scope onSite) {
+        scope = stored;
+        var tokens = new ClusterTokens(new OneToken(), access, () -> false);
+        tokens.useSecret(secret);
+        tokens.refresh();
+
+        Fields fields = Fields.of("Authorization", "Bearer " + created);
+        var request = new RequestHead("POST", "https", "node", "/admin/session", fields);
+        assertThat(access.siteGrant(Scope.READ, request))
+                .isEqualTo(onSite == null ? null : new SiteGrant("a.test", onSite));
+        assertThat(accepts(created)).isFalse();
+        assertThat(access.startSession(request, true)).isNull();
+        assertThat(access.signInLink(request)).isNull();
     }
 
     @ParameterizedTest

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * BrowserSessions browser session} that was started with such a token. A session never authorizes a
  * cross-site write.
  *
+ * <p>Every check rejects a token that is limited to a site, and such a token cannot start a
+ * session. The few endpoints that accept it ask for its {@link #siteGrant} first.
+ *
  * <p>If the node listens only on loopback, a request without a credential has the {@link
  * LoopbackRight}s, and may write uploads if its {@link SocketOwner} is trusted. A request with a
  * credential has only the rights of that credential, and therefore none if it is invalid. Loopback
@@ -138,6 +141,15 @@ public final class AccessControl {
                     "This token can only %s objects whose path starts with /cache/%s."
                             .formatted(
                                     grant.mayWrite() ? "read and write" : "read", grant.prefix());
+            return new Denial(403, message, Fields.EMPTY);
+        }
+
+        private static Denial outside(SiteGrant grant) {
+            String message =
+                    "This token can only %sread the figures and explanations of the site %s."
+                            .formatted(
+                                    grant.scope() == Scope.PURGE ? "purge the pages and " : "",
+                                    grant.host());
             return new Denial(403, message, Fields.EMPTY);
         }
 
@@ -310,6 +322,10 @@ public final class AccessControl {
             if (grant != null) {
                 return Denial.outside(grant);
             }
+            @Nullable SiteGrant siteGrant = tokens.siteGrantOf(bearer(request));
+            if (siteGrant != null) {
+                return Denial.outside(siteGrant);
+            }
             if (isAwaitingConfiguration && hasToken(request)) {
                 return Denial.NOT_CONFIGURED;
             }
@@ -320,6 +336,18 @@ public final class AccessControl {
             return isMisdirected ? Denial.SHARED_HOST : Denial.UNAUTHORIZED;
         }
         return granted.compareTo(needed) >= 0 ? null : Denial.forbidden(needed);
+    }
+
+    /**
+     * Returns the rights of a request's token if it is limited to a site and has at least the given
+     * scope there. The caller must then keep the request within that site. If the result is null,
+     * the caller must {@link #check(Scope, RequestHead) check} the request as usual.
+     */
+    public @Nullable SiteGrant siteGrant(Scope needed, RequestHead request) {
+        @Nullable SiteGrant grant = tokens.siteGrantOf(bearer(request));
+        return grant == null || grant.scope().compareTo(needed) < 0 || isFromOtherSite(request)
+                ? null
+                : grant;
     }
 
     /**
@@ -457,7 +485,8 @@ public final class AccessControl {
         return secret != null
                 && (AccessTokens.isGenerated(secret)
                         || tokens.find(secret) != null
-                        || tokens.objectGrantOf(secret) != null);
+                        || tokens.objectGrantOf(secret) != null
+                        || tokens.siteGrantOf(secret) != null);
     }
 
     /**

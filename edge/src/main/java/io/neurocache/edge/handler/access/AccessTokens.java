@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The set of tokens that a node accepts. The node's own token and the tokens derived from the
- * cluster secret have full access, while tokens created by operators each have a {@link Scope} or
- * an {@link ObjectGrant}.
+ * cluster secret have full access, while tokens created by operators each have a {@link Scope}, an
+ * {@link ObjectGrant} or a {@link SiteGrant}.
  *
  * <p>Tokens are identified by their SHA-256 hash in lowercase hexadecimal, because the node does
  * not store the secrets of the tokens that operators create. This class is thread-safe.
@@ -29,6 +29,7 @@ public final class AccessTokens {
     private volatile List<String> derived = List.of();
     private volatile Map<String, Scope> shared = Map.of();
     private volatile Map<String, ObjectGrant> objectGrants = Map.of();
+    private volatile Map<String, SiteGrant> siteGrants = Map.of();
 
     /**
      * The level of access that a token grants. Each scope includes the scopes declared before it.
@@ -70,6 +71,20 @@ public final class AccessTokens {
     /** Returns the rights of a token that is limited to objects, or null for any other secret. */
     @Nullable ObjectGrant objectGrantOf(@Nullable String secret) {
         return secret == null ? null : objectGrants.get(Sha256.hex(secret));
+    }
+
+    /**
+     * Replaces the tokens that are limited to a site.
+     *
+     * @param grants the rights of each token, keyed by the token's hash
+     */
+    public void replaceSiteGrants(Map<String, SiteGrant> grants) {
+        siteGrants = Map.copyOf(grants);
+    }
+
+    /** Returns the rights of a token that is limited to a site, or null for any other secret. */
+    @Nullable SiteGrant siteGrantOf(@Nullable String secret) {
+        return secret == null ? null : siteGrants.get(Sha256.hex(secret));
     }
 
     /** Replaces the tokens that are derived from the cluster's secret. */

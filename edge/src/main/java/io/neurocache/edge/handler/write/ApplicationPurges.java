@@ -7,6 +7,7 @@ import io.neurocache.base.Pace;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.handler.access.LoopbackRight;
+import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -69,6 +70,11 @@ public final class ApplicationPurges {
 
     /** Performs the requested purge and sends the response. A status of 200 confirms the purge. */
     public void purge(Exchange exchange, Routes routes) {
+        SiteGrant grant = accessControl.siteGrant(Scope.PURGE, exchange.sent());
+        if (grant != null) {
+            purgeOnSite(exchange, new SitePurges(grant, routes));
+            return;
+        }
         RequestHead request = exchange.request();
         InetAddress client = exchange.visitor().address();
         // Some dialects use headers, such as X-Host, that would otherwise indicate a proxy.
@@ -84,18 +90,34 @@ public final class ApplicationPurges {
         } else if (!scope.isPermitted() && !scope.isOneLocalPage()) {
             refuse(exchange, scope.notListed(), mayBeApplication(client, routes));
         } else if (hasBody(exchange)) {
-            refuse(
-                    exchange,
-                    PurgeRefusedException.unsupported("A purge request must not have a body."),
-                    true);
+            refuse(exchange, unwantedBody(), true);
         } else {
             try {
                 PurgeBody purge = PurgeMethod.purge(request, scope);
                 if (!scope.isPermitted()) {
                     chargeLocal(purge, scope);
                 }
+                String text = describe(purge, "all sites");
+                objectApi.purge(exchange, purge, _ -> responses.text(exchange, 200, text));
+            } catch (PurgeRefusedException e) {
+                refuse(exchange, e, true);
+            }
+        }
+    }
+
+    /** Handles a request whose token is limited to a site. */
+    private void purgeOnSite(Exchange exchange, SitePurges site) {
+        var scope = new PurgeScope(site, exchange.request(), exchange.visitor().address());
+        if (!scope.isPermitted()) {
+            refuse(exchange, site.refusal(), false);
+        } else if (hasBody(exchange)) {
+            refuse(exchange, unwantedBody(), true);
+        } else {
+            try {
+                PurgeBody asked = PurgeMethod.purge(exchange.request(), scope);
+                String text = describe(asked, site.grant().host());
                 objectApi.purge(
-                        exchange, purge, _ -> responses.text(exchange, 200, describe(purge)));
+                        exchange, site.confine(asked), _ -> responses.text(exchange, 200, text));
             } catch (PurgeRefusedException e) {
                 refuse(exchange, e, true);
             }
@@ -169,6 +191,10 @@ public final class ApplicationPurges {
         localPurges.take(Math.ceilDiv(chars, CHARS_PER_LOCAL_PURGE), now);
     }
 
+    private static PurgeRefusedException unwantedBody() {
+        return PurgeRefusedException.unsupported("A purge request must not have a body.");
+    }
+
     private static PurgeRefusedException unknownSender() {
         return new PurgeRefusedException(
                 405,
@@ -226,12 +252,15 @@ public final class ApplicationPurges {
             String client = NetUtil.toAddressString(exchange.visitor().address());
             refused.add(new RefusedPurges.Refusal(client, reason, refusal.hint));
         }
-        String text = "Nothing was purged. " + reason + " " + refusal.hint;
-        responses.text(exchange, refusal.status, text, fields);
+        responses.text(exchange, refusal.status, refusal.text(), fields);
     }
 
-    /** Describes what was purged, so that the sender can see how its request was interpreted. */
-    private static String describe(PurgeBody purge) {
+    /**
+     * Describes what was purged, so that the sender can see how its request was interpreted.
+     *
+     * @param sites names the sites that a purge of all pages reaches
+     */
+    private static String describe(PurgeBody purge, String sites) {
         String kind =
                 switch (purge.target()) {
                     case KEYS -> "pages";
@@ -241,7 +270,7 @@ public final class ApplicationPurges {
         List<String> names = purge.names();
         String shown =
                 names.equals(List.of(CacheKey.ALL_PAGES))
-                        ? "all pages of all sites"
+                        ? "all pages of " + sites
                         : String.join(" ", names.subList(0, Math.min(names.size(), MAX_SHOWN)));
         return (purge.isSoft() ? "Marked as stale, " : "Purged ")
                 + kind

@@ -3,6 +3,7 @@ package io.neurocache.edge.handler.write;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.handler.access.SocketOwners;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UploadStep;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -186,8 +188,10 @@ public final class ObjectApi {
     /**
      * Handles {@code POST /purge}. Once the client receives 200, no node serves the purged objects
      * anymore.
+     *
+     * @param grant the site to which the client is limited, or null if it may purge everything
      */
-    public void purge(Exchange exchange) {
+    public void purge(Exchange exchange, @Nullable SiteGrant grant) {
         if (!exchange.request().method().equals("POST")) {
             responses.text(exchange, 405, "Use POST.", Fields.of("Allow", "POST"));
             return;
@@ -196,14 +200,17 @@ public final class ObjectApi {
         BodyAggregator.collect(
                 exchange,
                 MAX_PURGE_BYTES,
-                body -> purge(exchange, body),
+                body -> purge(exchange, grant, body),
                 () -> responses.text(exchange, 413, tooLarge));
     }
 
-    private void purge(Exchange exchange, byte[] body) {
+    private void purge(Exchange exchange, @Nullable SiteGrant grant, byte[] body) {
         PurgeBody purge;
         try {
-            purge = completed(PurgeBody.read(body));
+            purge = completed(PurgeBody.read(body), grant);
+        } catch (PurgeRefusedException e) {
+            responses.text(exchange, e.status, e.text());
+            return;
         } catch (IllegalArgumentException e) {
             responses.text(exchange, 400, String.valueOf(e.getMessage()));
             return;
@@ -236,12 +243,14 @@ public final class ObjectApi {
      * Expands the names that the client entered to full object names. Returns null if the result is
      * too large.
      */
-    private @Nullable PurgeBody completed(PurgeBody purge) {
+    private @Nullable PurgeBody completed(PurgeBody purge, @Nullable SiteGrant grant)
+            throws PurgeRefusedException {
         NameParser parser = names.get();
+        SitePurges site = grant == null ? null : new SitePurges(grant, parser.routes());
         List<String> all = new ArrayList<>();
         long chars = 0;
         for (String name : purge.names()) {
-            for (String completed : complete(parser, purge, name)) {
+            for (String completed : complete(parser, site, purge, name)) {
                 chars += NAME_OVERHEAD_CHARS + completed.length();
                 if (completed.length() > MAX_NAME_CHARS || chars > MAX_COMPLETED_CHARS) {
                     return null;
@@ -249,16 +258,28 @@ public final class ObjectApi {
                 all.add(completed);
             }
         }
-        return new PurgeBody(purge.isOfPages() ? Target.TAGS : purge.target(), all, purge.isSoft());
+        var full =
+                new PurgeBody(
+                        purge.isOfPages() ? Target.TAGS : purge.target(), all, purge.isSoft());
+        return site == null ? full : site.confine(full);
     }
 
-    private static List<String> complete(NameParser parser, PurgeBody purge, String name) {
+    private static List<String> complete(
+            NameParser parser, @Nullable SitePurges site, PurgeBody purge, String name)
+            throws PurgeRefusedException {
+        if (purge.target() == Target.TAGS) {
+            return List.of(name);
+        }
+        Function<String, List<String>> parse =
+                purge.target() == Target.KEYS ? parser::parse : parser::parsePrefix;
         try {
-            return switch (purge.target()) {
-                case KEYS -> parser.parse(name);
-                case PREFIX -> purge.isOfPages() ? parser.pageTags(name) : parser.parsePrefix(name);
-                case TAGS, ALL -> List.of(name);
-            };
+            if (site == null) {
+                return purge.isOfPages() ? parser.pageTags(name) : parse.apply(name);
+            }
+            List<String> own = site.resolve(name, parse);
+            return purge.isOfPages()
+                    ? own.stream().flatMap(url -> parser.pageTags(url).stream()).distinct().toList()
+                    : own;
         } catch (IllegalArgumentException e) {
             String start =
                     "Nothing was purged because of the invalid name \"" + PurgeBody.printable(name);

@@ -16,6 +16,11 @@ final class PurgeRefusedException extends Exception {
         this.hint = hint;
     }
 
+    /** Returns the body of the response to the client. */
+    String text() {
+        return "Nothing was purged. " + getMessage() + " " + hint;
+    }
+
     /** Returns the exception for a purge request in an unsupported format. */
     static PurgeRefusedException unsupported(String message) {
         return new PurgeRefusedException(

@@ -44,6 +44,7 @@ final class PurgeScope {
     private final RequestHead request;
     private final InetAddress client;
     private final boolean isOperator;
+    private final @Nullable SitePurges onlySite;
     private final String host;
     private final UrlPath path;
 
@@ -53,6 +54,24 @@ final class PurgeScope {
      * @param isOperator whether the client may purge everything, regardless of {@code purge-from}
      */
     PurgeScope(Routes routes, RequestHead request, InetAddress client, boolean isOperator) {
+        this(routes, request, client, isOperator, null);
+    }
+
+    /**
+     * Creates the scope of a request whose token is limited to a site. Within that site, the client
+     * counts as an operator. The caller must {@linkplain SitePurges#confine confine} the purge.
+     */
+    PurgeScope(SitePurges site, RequestHead request, InetAddress client) {
+        this(site.routes(), request, client, /* isOperator= */ true, site);
+    }
+
+    private PurgeScope(
+            Routes routes,
+            RequestHead request,
+            InetAddress client,
+            boolean isOperator,
+            @Nullable SitePurges onlySite) {
+        this.onlySite = onlySite;
         this.routes = routes;
         this.request = request;
         this.client = client;
@@ -67,7 +86,9 @@ final class PurgeScope {
         // lookup for every host.
         return permits(host)
                 || (isSentToNode()
-                        && routes.all().stream().anyMatch(each -> listsClient(each.route()))
+                        && (onlySite != null
+                                || routes.all().stream()
+                                        .anyMatch(each -> listsClient(each.route())))
                         && !permittedHosts().isEmpty());
     }
 
@@ -193,6 +214,9 @@ final class PurgeScope {
     }
 
     private PurgeRefusedException notListed(String site) {
+        if (onlySite != null) {
+            return onlySite.refusal();
+        }
         String address = NetUtil.toAddressString(client);
         return new PurgeRefusedException(
                 405,
@@ -272,6 +296,9 @@ final class PurgeScope {
     }
 
     private boolean permits(String name) {
+        if (onlySite != null) {
+            return onlySite.permits(name);
+        }
         return isOperator || listsClient(routes.match(name, path, request, client));
     }
 

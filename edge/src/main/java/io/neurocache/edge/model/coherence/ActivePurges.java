@@ -5,6 +5,7 @@ import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,9 @@ public final class ActivePurges {
     private static final int RECENT_TAGS = 1024;
     private static final int MEMOS = 4096;
 
+    /** Stands in for the hash of a host when tags are looked up regardless of their host. */
+    private static final long ANY_HOST = 0;
+
     private final int maxNames;
     private final Map<Long, Epoch> names = new ConcurrentHashMap<>();
 
@@ -56,6 +60,7 @@ public final class ActivePurges {
     // written after the table entries, so a reader that sees an index also sees its entries.
     private volatile long lastOfKey;
     private volatile long lastOfTag;
+    private volatile long lastOfSiteTag;
     private volatile long lastOfPrefix;
     private volatile long last;
 
@@ -114,8 +119,8 @@ public final class ActivePurges {
     }
 
     /**
-     * A cached lookup result for a large set of tags, which is identified by its digest. The result
-     * reflects the first {@code purgedTags} tags that were purged.
+     * A cached lookup result for a large set of tags, which is identified by its digest and its
+     * host. The result reflects the first {@code purgedTags} tags that were purged.
      */
     private record Memo(long digest, long purgedTags, Epoch epoch) {}
 
@@ -177,6 +182,10 @@ public final class ActivePurges {
         for (long tag : tags) {
             epoch = epoch.or(named(tag));
         }
+        if (mayMatchSiteTags(asOfIndex, key)) {
+            byte[] encoded = TagHashes.encode(Arrays.stream(tags).sorted().toArray());
+            epoch = epoch.or(ofSiteTags(key, MemorySegment.ofArray(encoded)));
+        }
         return epoch.of(asOfIndex);
     }
 
@@ -208,8 +217,25 @@ public final class ActivePurges {
     }
 
     private Epoch ofObject(long asOfIndex, String key, MemorySegment tags) {
-        return ofKey(asOfIndex, key)
-                .or(TagHashes.areMany(tags) ? ofManyTags(tags) : ofTags(tags, 0));
+        Epoch epoch = ofKey(asOfIndex, key).or(ofTags(tags, ANY_HOST));
+        return mayMatchSiteTags(asOfIndex, key) ? epoch.or(ofSiteTags(key, tags)) : epoch;
+    }
+
+    private boolean mayMatchSiteTags(long asOfIndex, String key) {
+        return asOfIndex < lastOfSiteTag && CacheKey.isPage(key);
+    }
+
+    /** Returns the latest purges that are {@linkplain SiteTags limited} to a page's host. */
+    private Epoch ofSiteTags(String page, MemorySegment tags) {
+        Epoch epoch =
+                onHost(SiteTags.hashOfHost(page), tags)
+                        .or(onHost(SiteTags.hashOfWildcard(page), tags));
+        long site = SiteTags.hashOfWildcardSite(page);
+        return TagHashes.contains(tags, site) ? epoch.or(ofTags(tags, site)) : epoch;
+    }
+
+    private Epoch onHost(long host, MemorySegment tags) {
+        return named(host).or(ofTags(tags, host));
     }
 
     private Epoch ofKey(long asOfIndex, String key) {
@@ -241,10 +267,14 @@ public final class ActivePurges {
         return NameHashes.key(DecodedUrls.ofKey(key));
     }
 
-    private Epoch ofTags(MemorySegment tags, int first) {
+    private Epoch ofTags(MemorySegment tags, long host) {
+        return TagHashes.areMany(tags) ? ofManyTags(tags, host) : ofEach(tags, 0, host);
+    }
+
+    private Epoch ofEach(MemorySegment tags, int first, long host) {
         Epoch epoch = Epoch.NONE;
         for (int i = first; i < TagHashes.words(tags); i++) {
-            epoch = epoch.or(named(TagHashes.word(tags, i)));
+            epoch = epoch.or(named(TagHashes.word(tags, i) ^ host));
         }
         return epoch;
     }
@@ -253,8 +283,8 @@ public final class ActivePurges {
      * Returns the latest purges that match a large tag set. If a result for the same set is cached,
      * only the tags purged since then are checked.
      */
-    private Epoch ofManyTags(MemorySegment tags) {
-        long digest = TagHashes.word(tags, 0);
+    private Epoch ofManyTags(MemorySegment tags, long host) {
+        long digest = TagHashes.word(tags, 0) ^ host;
         int slot = Math.floorMod(digest, MEMOS);
         long count = purgedTags;
         Memo memo = memos.get(slot);
@@ -262,21 +292,21 @@ public final class ActivePurges {
         if (isKnown && memo.purgedTags() >= count) {
             return memo.epoch();
         }
-        Epoch epoch = isKnown ? updated(memo, count, tags) : ofTags(tags, 1);
+        Epoch epoch = isKnown ? updated(memo, count, tags, host) : ofEach(tags, 1, host);
         memos.set(slot, new Memo(digest, count, epoch));
         return epoch;
     }
 
-    private Epoch updated(Memo memo, long count, MemorySegment tags) {
+    private Epoch updated(Memo memo, long count, MemorySegment tags, long host) {
         Epoch epoch = memo.epoch();
         for (long i = memo.purgedTags(); i < count && isRecent(memo); i++) {
             long tag = recentTags.get((int) (i % RECENT_TAGS));
-            if (TagHashes.contains(tags, tag)) {
+            if (TagHashes.contains(tags, tag ^ host)) {
                 epoch = epoch.or(named(tag));
             }
         }
         // Check again, because the ring buffer may have been overwritten during the loop.
-        return isRecent(memo) ? epoch : ofTags(tags, 1);
+        return isRecent(memo) ? epoch : ofEach(tags, 1, host);
     }
 
     private boolean isRecent(Memo memo) {
@@ -314,7 +344,10 @@ public final class ActivePurges {
                 lastOfKey = index;
             }
             case TAGS -> {
-                purge.names().forEach(tag -> addTag(NameHashes.tag(tag), epoch));
+                purge.names().forEach(tag -> addTag(SiteTags.hash(tag), epoch));
+                if (purge.names().stream().anyMatch(SiteTags::isOne)) {
+                    lastOfSiteTag = index;
+                }
                 lastOfTag = index;
             }
             case PREFIX -> {

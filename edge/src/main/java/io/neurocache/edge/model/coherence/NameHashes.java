@@ -42,6 +42,11 @@ public final class NameHashes {
         return Hashes.mix(fnv(OFFSET, key, CacheKey.schemeLength(key)) ^ KEY_SALT);
     }
 
+    /** Returns the hash state after the first characters of a tag. */
+    static long beginTag(String start) {
+        return fnv(OFFSET, start, 0);
+    }
+
     /** Returns the hash of a purged prefix, which must not include a scheme. */
     static long prefix(String prefix) {
         return Hashes.mix(fnv(beginPrefix(prefix), prefix, 0));

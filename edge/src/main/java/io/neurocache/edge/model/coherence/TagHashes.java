@@ -114,18 +114,18 @@ public final class TagHashes {
         return encoded.getAtIndex(LONG, index);
     }
 
-    /** Performs a binary search for a hash in an encoded set that starts with a digest. */
-    static boolean contains(MemorySegment many, long hash) {
-        int low = 1;
-        int high = words(many) - 1;
+    /** Performs a binary search for a hash in an encoded set. */
+    static boolean contains(MemorySegment encoded, long hash) {
+        int low = areMany(encoded) ? 1 : 0;
+        int high = words(encoded) - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (word(many, middle) < hash) {
+            if (word(encoded, middle) < hash) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
-        return word(many, low) == hash;
+        return low == high && word(encoded, low) == hash;
     }
 }

@@ -24,6 +24,15 @@ public record TokenList(List<Token> tokens) {
     /** Separates a scope from a key prefix, as in {@code upload:/cache/gradle/}. */
     public static final String OBJECTS = ":/cache/";
 
+    /**
+     * Separates a scope from a site's host, as in {@code purge:site:example.com}. The limit is part
+     * of the scope, so that a node that does not know it rejects the token.
+     */
+    public static final String SITE = ":site:";
+
+    /** The cluster version from which every node can limit a purge to a site. */
+    public static final int SITE_SINCE = 2;
+
     private static final int FIELDS = 6;
 
     /**
@@ -32,7 +41,8 @@ public record TokenList(List<Token> tokens) {
      * @param id the identifier by which operators refer to the token
      * @param scope one of {@code read}, {@code purge} or {@code admin}. A token that is limited to
      *     objects has {@code read} or {@code upload}, followed by {@link #OBJECTS} and the prefix
-     *     of their keys.
+     *     of their keys. One that is limited to a site has {@code read} or {@code purge}, followed
+     *     by {@link #SITE} and a host.
      * @param sha256 the hash of the secret, in lowercase hexadecimal
      * @param authority the first 32 digits of the hash of the cluster's CA; the token ends with the
      *     same digits

@@ -1,0 +1,77 @@
+package io.neurocache.edge.model.coherence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.config.Route;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class SiteTagsTest {
+    private final ActivePurges table = new ActivePurges(100);
+
+    private void purge(String name) {
+        table.apply(table.last() + 1, new Purge(Purge.Target.TAGS, List.of(name), false), 0);
+    }
+
+    /** Checks a stored response and one that is being fetched, which must agree. */
+    private boolean isPurged(String key, String... tags) {
+        long[] hashes = TagHashes.merge(List.of(tags), new long[0]);
+        Verdict stored = table.verdict(0, key, MemorySegment.ofArray(TagHashes.encode(hashes)));
+        assertThat(table.verdict(0, key, hashes)).isEqualTo(stored);
+        return stored == Verdict.PURGED;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.test, https://a.test/, true",
+        "a.test, http://a.test:8080/x?y=b.test, true",
+        "a.test, https://a.test/#conditional, true",
+        "a.test, https://a.test.evil/, false",
+        "a.test, https://b.a.test/, false",
+        "a.test, a.test/upload, false",
+        "[::1], http://[::1]:8080/, true",
+        "[::1], http://[::2]/, false",
+        "*.a.test, https://b.a.test:8443/c.d, true",
+        "*.a.test, https://c.b.a.test/, false",
+        "*.a.test, https://a.test/, false",
+        "*.a.test, https://intranet/b.a.test, false"
+    })
+    void aNameSelectsOnlyThePagesOfItsHost(String host, String key, boolean isSelected) {
+        purge(SiteTags.withTag(SiteTags.ofHost(host), "t"));
+        assertThat(isPurged(key, "t", "u")).isEqualTo(isSelected);
+        assertThat(isPurged(key, "u")).isFalse();
+        assertThat(isPurged(key)).isFalse();
+
+        purge(SiteTags.ofHost(host));
+        assertThat(isPurged(key)).isEqualTo(isSelected);
+    }
+
+    @Test
+    void aWildcardSitesTagSkipsAHostThatHasItsOwnSite() {
+        String site = Route.wildcardTag("*.a.test");
+        purge(SiteTags.withTag(site, "t"));
+        assertThat(isPurged("https://b.a.test/", "t", site)).isTrue();
+        assertThat(isPurged("https://b.a.test/", "u", site)).isFalse();
+        assertThat(isPurged("https://own.a.test/", "t")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {TagHashes.MAX_FEW, TagHashes.MAX_FEW + 1, 1000})
+    void twoHostsWithTheSameManyTagsDoNotShareAResult(int count) {
+        String[] tags = IntStream.range(0, count).mapToObj(i -> "t" + i).toArray(String[]::new);
+        purge(SiteTags.withTag(SiteTags.ofHost("a.test"), "unused"));
+        List<String> pages = List.of("https://a.test/", "https://b.test/");
+        assertThat(pages).noneMatch(page -> isPurged(page, tags));
+
+        purge(SiteTags.withTag(SiteTags.ofHost("a.test"), "t7"));
+        assertThat(Stream.concat(pages.stream(), pages.stream()).map(page -> isPurged(page, tags)))
+                .containsExactly(true, false, true, false);
+    }
+}
