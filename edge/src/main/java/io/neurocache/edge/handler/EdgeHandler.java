@@ -9,6 +9,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.handler.access.LoopbackRight;
+import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.handler.write.ApplicationPurges;
 import io.neurocache.edge.handler.write.ObjectApi;
 import io.neurocache.edge.handler.write.PurgeMethod;
@@ -29,6 +30,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -181,15 +183,12 @@ public final class EdgeHandler implements ExchangeHandler {
         } else if (request.target().startsWith(CacheRequest.CACHE_PATH)) {
             handleObject(exchange, request.target().substring(CacheRequest.CACHE_PATH.length()));
         } else if (path.literal().equals("purge")) {
-            if (isAllowed(exchange, LoopbackRight.PURGE)) {
-                objectApi.purge(exchange);
-            }
+            ifMayPurge(exchange, grant -> objectApi.purge(exchange, grant));
         } else if (isOwnPageOfHost(request, path.literal())) {
             handlePageAtOwnPort(exchange, path);
         } else if (path.literal().startsWith(PURGE_STATUS)) {
-            if (isAllowed(exchange, LoopbackRight.PURGE)) {
-                objectApi.purgeStatus(exchange, path.literal().substring(PURGE_STATUS.length()));
-            }
+            String index = path.literal().substring(PURGE_STATUS.length());
+            ifMayPurge(exchange, _ -> objectApi.purgeStatus(exchange, index));
         } else {
             operate(exchange);
         }
@@ -380,8 +379,16 @@ public final class EdgeHandler implements ExchangeHandler {
         }
     }
 
-    private boolean isAllowed(Exchange exchange, LoopbackRight right) {
-        return !isDenied(exchange, accessControl.check(right, exchange.request()));
+    /**
+     * Runs an action with the site to which the client is limited, if any, or rejects the client.
+     */
+    private void ifMayPurge(Exchange exchange, Consumer<@Nullable SiteGrant> action) {
+        RequestHead request = exchange.request();
+        SiteGrant grant = accessControl.siteGrant(Scope.PURGE, request);
+        if (grant != null
+                || !isDenied(exchange, accessControl.check(LoopbackRight.PURGE, request))) {
+            action.accept(grant);
+        }
     }
 
     private boolean isDenied(Exchange exchange, AccessControl.@Nullable Denial denial) {
