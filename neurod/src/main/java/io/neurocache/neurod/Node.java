@@ -94,7 +94,7 @@ final class Node implements AutoCloseable {
      * Whether the node started with the cluster's configuration and certificates already on disk
      * from an earlier run.
      */
-    final boolean wasConfigured;
+    private final boolean wasConfigured;
 
     private final Settings settings;
     private final DataDirectory data;
@@ -217,12 +217,20 @@ final class Node implements AutoCloseable {
                         prediction.service()::isPrefetching);
     }
 
+    /**
+     * Returns whether the node may start to serve with the configuration and certificates on its
+     * disk, before it has caught up with the cluster.
+     */
+    boolean mayUseOwnCopy() {
+        return wasConfigured && !cluster.configGate().distrustsOwnCopy();
+    }
+
     /** Binds the node's own HTTP port. The {@link Reloader} opens the site listeners later. */
     private void listen(Origins origins, ServerCertificate certificate, Closers open)
             throws IOException {
 
         edge.listen(
-                wasConfigured ? origins.routesWithListeners() : Routes.PENDING,
+                mayUseOwnCopy() ? origins.routesWithListeners() : Routes.PENDING,
                 certificate,
                 operators);
         reserveLocalhost(open);

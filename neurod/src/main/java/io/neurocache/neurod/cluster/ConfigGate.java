@@ -1,5 +1,8 @@
 package io.neurocache.neurod.cluster;
 
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.Optional;
 
 /**
@@ -16,12 +19,40 @@ import java.util.Optional;
 public final class ConfigGate {
     public static final long NONE = -1;
 
+    /**
+     * How long a node with an older copy of its data waits for the cluster. The daemon looks every
+     * few seconds, so the sites open within a minute.
+     */
+    private static final Duration OLDER_COPY_WAIT = Duration.ofSeconds(55);
+
+    private final LongSupplier nanoClock;
+
+    /** When the node found that its data is an older copy, if it has. */
+    private volatile OptionalLong rolledBackNanos = OptionalLong.empty();
+
     private volatile Optional<Runnable> follower = Optional.empty();
     private volatile boolean isCaughtUp;
     private volatile long changedIndex;
     private volatile long enforcedIndex = NONE;
 
-    ConfigGate() {}
+    ConfigGate(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Returns whether the node should rather wait for the cluster than start to serve with the
+     * configuration on its disk, which the cluster may have replaced. The wait is limited, because
+     * all nodes may have been restored together.
+     */
+    public boolean distrustsOwnCopy() {
+        OptionalLong since = rolledBackNanos;
+        return since.isPresent()
+                && nanoClock.getAsLong() - since.getAsLong() < OLDER_COPY_WAIT.toNanos();
+    }
+
+    void rolledBack() {
+        rolledBackNanos = OptionalLong.of(nanoClock.getAsLong());
+    }
 
     /**
      * Registers the daemon's listener and starts withholding leases. The listener is called for

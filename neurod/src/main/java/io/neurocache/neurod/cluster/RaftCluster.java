@@ -61,7 +61,7 @@ public final class RaftCluster implements Cluster {
     private final ActivePurges activePurges;
     private final CountDownLatch firstLease = new CountDownLatch(1);
 
-    private final ConfigGate configGate = new ConfigGate();
+    private final ConfigGate configGate;
 
     private volatile boolean isRemoved;
     private volatile Lease lease;
@@ -110,6 +110,7 @@ public final class RaftCluster implements Cluster {
         this.activePurges = new ActivePurges(maxTrackedNames);
         this.access = access;
         this.nanoClock = nanoClock;
+        this.configGate = new ConfigGate(nanoClock);
         this.lease = Lease.none(nanoClock.getAsLong());
     }
 
@@ -404,6 +405,11 @@ public final class RaftCluster implements Cluster {
         @Override
         public void configChanged(long index) {
             configGate.changed(index);
+        }
+
+        @Override
+        public void rolledBack() {
+            configGate.rolledBack();
         }
 
         @Override

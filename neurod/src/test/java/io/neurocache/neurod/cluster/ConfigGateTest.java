@@ -1,5 +1,6 @@
 package io.neurocache.neurod.cluster;
 
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,8 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class ConfigGateTest {
-    private final ConfigGate gate = new ConfigGate();
+    private long nanos = Long.MAX_VALUE - 5;
+    private final ConfigGate gate = new ConfigGate(() -> nanos);
     private int notifications;
+
+    @Test
+    void anOlderCopyIsDistrustedForLessThanAMinute() {
+        assertFalse(gate.distrustsOwnCopy());
+        gate.rolledBack();
+        nanos += Duration.ofSeconds(50).toNanos();
+        assertTrue(gate.distrustsOwnCopy());
+        nanos += Duration.ofSeconds(5).toNanos();
+        assertFalse(gate.distrustsOwnCopy());
+    }
 
     @Test
     void changesBecomePendingOnlyFromTheFirstLease() {

@@ -294,6 +294,11 @@ public final class RaftNode {
         return serverState.hardState().isRolledBack();
     }
 
+    /** Returns whether {@link #isRolledBack} has been true at any time since this server started. */
+    public boolean wasRolledBack() {
+        return rollbacks.wasRolledBack();
+    }
+
     public int id() {
         return serverState.id;
     }

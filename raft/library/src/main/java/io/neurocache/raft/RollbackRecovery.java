@@ -35,6 +35,8 @@ final class RollbackRecovery {
     /** The latest report received from each voter since the rollback was detected. */
     private final Map<Integer, LogReport> reports = new HashMap<>();
 
+    private boolean hasRecovered;
+
     RollbackRecovery(
             ServerState serverState, SnapshotReceiver receiver, RoleTransitions roleTransitions) {
         this.serverState = serverState;
@@ -135,6 +137,12 @@ final class RollbackRecovery {
         }
         serverState.change(state.with(current()));
         reports.clear();
+        hasRecovered = true;
+    }
+
+    /** Returns whether a rollback is known, even if the recovery has ended since the start. */
+    boolean wasRolledBack() {
+        return hasRecovered || serverState.hardState().isRolledBack();
     }
 
     private boolean hasHeardEnough(Set<Integer> ids) {

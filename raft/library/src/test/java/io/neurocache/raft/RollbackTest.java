@@ -74,6 +74,8 @@ class RollbackTest {
 
         connect(1, 2, 3);
         assertFalse(cluster.get(restored).node.isRolledBack());
+        assertTrue(cluster.get(restored).node.wasRolledBack());
+        assertFalse(cluster.get(leader).node.wasRolledBack());
         cluster.tick(LONG);
         assertEquals(List.of(), cluster.leaders(), "it votes as if it had the last write");
 

@@ -80,6 +80,12 @@ public interface CacheListener {
     default void configChanged(long index) {}
 
     /**
+     * Called once if the server has peers and finds that its data is an older copy. It may find
+     * that out at startup, or from a peer.
+     */
+    default void rolledBack() {}
+
+    /**
      * Called with true when this node learns that it is no longer a member, and with false whenever
      * it is granted a lease.
      */

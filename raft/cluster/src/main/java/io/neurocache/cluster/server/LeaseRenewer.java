@@ -72,6 +72,8 @@ final class LeaseRenewer {
     /** Whether the current lease was restored from before the last restart. */
     private boolean isResumed;
 
+    private boolean hasReportedRollback;
+
     /** The log index of the registration that this process made, or 0 if it is not registered. */
     private long own;
 
@@ -140,6 +142,7 @@ final class LeaseRenewer {
         this.leaseNanos = leaseNanos;
         this.lease = Lease.none(nowNanos);
         this.leaderSeenNanos = nowNanos;
+        reportRollback();
         LeaseStore.Saved saved = store.load();
         if (node.isRolledBack()) {
             // Discard the saved lease. The data directory was restored from an older copy, and the
@@ -154,6 +157,15 @@ final class LeaseRenewer {
                             .atMost(nowNanos, Long.MAX_VALUE);
             cache.leaseChanged(lease);
             isResumed = true;
+        }
+    }
+
+    private void reportRollback() {
+        if (!hasReportedRollback && node.wasRolledBack()) {
+            hasReportedRollback = true;
+            if (node.configuration().all().stream().anyMatch(id -> id != node.id())) {
+                cache.rolledBack();
+            }
         }
     }
 
@@ -210,6 +222,7 @@ final class LeaseRenewer {
      * of each event loop iteration.
      */
     void run(KvStateMachine kv, long nowNanos) {
+        reportRollback();
         follow(kv, nowNanos);
         long interval = Math.min(MAX_INTERVAL_NANOS, leaseNanos / MIN_RENEWALS_PER_LEASE);
         if (isSaving || registering != null || (!isDue && nowNanos - requestedNanos < interval)) {
