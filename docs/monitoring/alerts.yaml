@@ -85,13 +85,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is more than 10,000 entries behind in the Raft log."
 
-      - alert: NeuroCacheCertificateExpires
-        expr: neurocache_certificate_expiry_timestamp_seconds - time() < 7 * 86400
-        for: 1h
-        labels: { severity: ticket }
-        annotations:
-          summary: "The certificate for {{ $labels.name }} expires within a week."
-
       - alert: NeuroCacheReloadFailed
         expr: neurocache_config_last_reload_successful == 0
         for: 1m
