@@ -56,7 +56,8 @@ record CertificateAdvice(Origins origins, Edge edge) {
                         "The certificate order at %s failed: %s".formatted(authority, failure),
                         check
                                 + " The nodes must also be able to reach the authority. They try"
-                                + " again by themselves, at growing intervals.");
+                                + " again by themselves, and neuroctl config reload makes them"
+                                + " try as soon as the authority's limits allow.");
     }
 
     private MissingCertificate withoutOrder(String host) {

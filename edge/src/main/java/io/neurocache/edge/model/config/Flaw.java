@@ -14,8 +14,15 @@ public record Flaw(Type type, String reason) {
         LIST,
         /** The text cannot match for another reason. */
         IMPOSSIBLE,
+        /** The text is an example from the documentation, which cannot work. */
+        PLACEHOLDER,
         /** The text can match, but probably not what its author meant. */
-        DOUBTFUL
+        DOUBTFUL;
+
+        /** Returns whether a change that adds such a flaw is rejected, instead of warned about. */
+        public boolean isError() {
+            return this != DOUBTFUL;
+        }
     }
 
     /** Looks for a flaw in a text that its parser has accepted. */
@@ -30,6 +37,6 @@ public record Flaw(Type type, String reason) {
 
     /** Returns whether a new configuration with this flaw is rejected, instead of warned about. */
     public boolean isError() {
-        return type != Type.DOUBTFUL;
+        return type.isError();
     }
 }

@@ -1,5 +1,15 @@
 package io.neurocache.neurod.cluster.acme;
 
+import java.net.URL;
+import java.net.HttpURLConnection;
+import java.net.http.HttpRequest;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.shredzone.acme4j.AcmeJsonResource;
+import org.shredzone.acme4j.connector.DefaultConnection;
+import org.shredzone.acme4j.connector.HttpConnector;
+import org.shredzone.acme4j.exception.AcmeProtocolException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Listener.Scheme;
@@ -46,13 +56,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An ACME client for one certificate authority (CA), which {@link CertificateManager} uses to order
- * certificates and to find out when to renew them. Its methods block, but every wait has a timeout.
- * Only one thread may use an instance at a time.
+ * certificates and to find out when to renew them. Its methods block. An order waits for as long as
+ * the CA works on it, so the caller must limit its time by interrupting it and closing the client.
+ * Only one thread may make requests at a time.
  */
 final class AcmeAuthority implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcmeAuthority.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+    // The pauses between requests for the same resource grow from the first to the last.
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+    private static final Duration LAST_PAUSE = Duration.ofSeconds(4);
+
+    /** How often a request that changes nothing is sent before its failure ends the attempt. */
+    private static final int MAX_TRIES = 4;
+
+    /** A longer {@code Retry-After} ends the attempt, so that other hosts need not wait. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+
+    /** The same for a validation, which a later attempt cannot continue. */
+    private static final Duration MAX_VALIDATION_PAUSE = Duration.ofMinutes(3);
+
+    private static final int TOO_MANY_REQUESTS = 429;
 
     private static final Duration DNS_TIMEOUT = Duration.ofMinutes(2);
     private static final String NO_ACCOUNT = "urn:ietf:params:acme:error:accountDoesNotExist";
@@ -61,6 +86,38 @@ final class AcmeAuthority implements AutoCloseable {
     private final KeyPair account;
     private final HttpClient client;
     private final Session session;
+
+    private volatile Reply lastReply = Reply.NONE;
+
+    /** Whether the CA has accepted the account, so that further requests are about one host. */
+    private volatile boolean isLoggedIn;
+
+    /** The parts of a response that acme4j hides, or converts with this node's clock. */
+    private record Reply(int status, Duration retryAfter) {
+        static final Reply NONE = new Reply(0, Duration.ZERO);
+    }
+
+    /** Stores the steps of an order before they are taken, so that a crash loses none. */
+    interface Progress {
+        /** Called before a new order is placed. */
+        void ordering() throws IOException, InterruptedException;
+
+        /** Called before the CA is asked to issue a certificate for the keys. */
+        void validated(URI order, KeyPair keys) throws IOException, InterruptedException;
+    }
+
+    /** Reports that an order will never yield a usable certificate. */
+    static final class LostOrderException extends AcmeException {
+        private static final long serialVersionUID = 1;
+
+        LostOrderException(String message) {
+            super(message);
+        }
+    }
+
+    private interface Request {
+        void send() throws AcmeException;
+    }
 
     /** Makes the response to a challenge available on all nodes. */
     interface Publisher {
@@ -80,8 +137,14 @@ final class AcmeAuthority implements AutoCloseable {
     /**
      * Creates a client and loads the trusted CA certificates, if any are configured. It does not
      * connect yet.
+     *
+     * @throws IOException also if the CA is certain to refuse the email address
      */
     AcmeAuthority(Acme acme, KeyPair account) throws IOException, GeneralSecurityException {
+        Optional<String> refusal = Acme.refusal(acme.directory(), acme.email());
+        if (refusal.isPresent()) {
+            throw new IOException("acme \"" + acme.email() + "\": " + refusal.get());
+        }
         this.acme = acme;
         this.account = account;
         HttpClient.Builder builder =
@@ -101,7 +164,28 @@ final class AcmeAuthority implements AutoCloseable {
                             public HttpClient createHttpClient(NetworkSettings settings) {
                                 return client;
                             }
+
+                            @Override
+                            public Connection connect(
+                                    URI server, NetworkSettings settings, HttpClient http) {
+                                return new ObservedConnection(createHttpConnector(settings, http));
+                            }
                         });
+    }
+
+    private final class ObservedConnection extends DefaultConnection {
+        ObservedConnection(HttpConnector connector) {
+            super(connector);
+        }
+
+        @Override
+        protected void sendRequest(Session of, URL url, Consumer<HttpRequest.Builder> body)
+                throws IOException {
+            lastReply = Reply.NONE;
+            super.sendRequest(of, url, body);
+            var response = Objects.requireNonNull(lastResponse);
+            lastReply = new Reply(response.statusCode(), RetryAfter.delay(response.headers()));
+        }
     }
 
     /**
@@ -113,36 +197,142 @@ final class AcmeAuthority implements AutoCloseable {
      * @throws IOException if the challenge response cannot be published to the cluster or to DNS
      */
     ServerCertificate order(
-            String host, int attempt, @Nullable X509Certificate replaced, Publisher publisher)
+            String host, int attempt, @Nullable X509Certificate replaced, Publisher publisher, Progress progress)
             throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
         Login login = login();
         OrderBuilder builder = login.newOrder().domain(host);
         if (replaced != null && session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
             AcmeCertificates.renewalId(replaced).ifPresent(builder::replaces);
         }
+        progress.ordering();
         Order order = builder.create();
         for (Authorization authorization : order.getAuthorizations()) {
+            retry(authorization::fetch);
             if (authorization.getStatus() != Status.VALID) {
                 authorize(authorization, challengeType(acme, host, attempt), publisher);
             }
         }
-        check(order.waitUntilReady(MAX_WAIT), order.getError());
+        lastReply = Reply.NONE; // What the CA asked for an authorization says nothing about the order.
+        await(order, Status.PENDING, MAX_VALIDATION_PAUSE);
         KeyPair keys = AcmeCertificates.newKeys();
-        finalizeOrder(login, order, AcmeCertificates.request(host, keys));
-        check(order.waitForCompletion(MAX_WAIT), order.getError());
+        progress.validated(URI.create(order.getLocation().toString()), keys);
+        return complete(host, login, order, keys);
+    }
+
+    /**
+     * Continues an order of an earlier attempt, and waits until its certificate is issued.
+     *
+     * @throws LostOrderException if the CA has rejected or forgotten the order
+     */
+    ServerCertificate resume(String host, OpenOrder open)
+            throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+        Login login = login();
+        Order order = login.bindOrder(open.location().toURL());
+        try {
+            retry(order::fetch);
+        } catch (AcmeException e) {
+            int status = lastReply.status();
+            if (status / 100 == 4 && status != TOO_MANY_REQUESTS) {
+                throw new LostOrderException(
+                        "the certificate authority no longer has the order: " + e.getMessage());
+            }
+            throw e;
+        }
+        return complete(host, login, order, StoredKeys.parse(open.keys()));
+    }
+
+    private ServerCertificate complete(String host, Login login, Order order, KeyPair keys)
+            throws AcmeException, GeneralSecurityException, InterruptedException {
+        if (order.getStatus() == Status.READY) {
+            finalizeOrder(login, order, AcmeCertificates.request(host, keys));
+        }
+        if (order.getStatus() != Status.VALID && order.getStatus() != Status.INVALID) {
+            await(order, Status.PROCESSING, MAX_PAUSE);
+        }
+        if (order.getStatus() == Status.INVALID) {
+            throw rejection(order.getError());
+        }
+        if (order.getStatus() != Status.VALID) {
+            throw new AcmeException("the certificate authority has not issued the certificate yet");
+        }
+        retry(order.getCertificate()::download);
         ServerCertificate issued =
                 new ServerCertificate(
                         keys.getPrivate(), order.getCertificate().getCertificateChain());
         if (!issued.leaf().getPublicKey().equals(keys.getPublic())
                 || !HostMap.covers(issued.hosts(), host)) {
-            throw new AcmeException(
+            throw new LostOrderException(
                     "the certificate authority issued a certificate for a different key or host");
         }
         return issued;
     }
 
-    /** Logs in with the account key, and creates the account if it does not exist yet. */
+    /** Fetches a resource until it has another status than {@code busy}. */
+    private void await(AcmeJsonResource resource, Status busy, Duration maxPause)
+            throws AcmeException, InterruptedException {
+        Duration pause = Duration.ZERO;
+        do {
+            Duration asked = lastReply.retryAfter();
+            if (asked.compareTo(maxPause) > 0) {
+                throw new AcmeException("the certificate authority is still working on the order");
+            }
+            Thread.sleep(longer(pause, asked));
+            pause = grown(pause);
+            retry(resource::fetch);
+        } while (resource.getJSON().get("status").asStatus() == busy);
+    }
+
+    private void retry(Request request) throws AcmeException, InterruptedException {
+        Duration pause = FIRST_PAUSE;
+        for (int tries = 1; ; tries++) {
+            try {
+                request.send();
+                return;
+            } catch (AcmeException | AcmeProtocolException e) {
+                Duration asked = lastReply.retryAfter();
+                if (tries == MAX_TRIES || asked.compareTo(LAST_PAUSE) > 0) {
+                    throw e;
+                }
+                LOG.debug("a request to the certificate authority failed: {}", e.toString());
+                Thread.sleep(longer(pause, asked));
+                pause = grown(pause);
+            }
+        }
+    }
+
+    private static Duration grown(Duration pause) {
+        return pause.compareTo(LAST_PAUSE) < 0
+                ? longer(FIRST_PAUSE, pause.multipliedBy(2))
+                : LAST_PAUSE;
+    }
+
+    private static Duration longer(Duration first, Duration second) {
+        return first.compareTo(second) > 0 ? first : second;
+    }
+
+    /** Returns what the CA asked for in the last response of an attempt that has failed. */
+    RetryAfter retryAfter(Throwable failure) {
+        Reply reply = failure instanceof LostOrderException ? Reply.NONE : lastReply;
+        RetryAfter.Scope scope = RetryAfter.Scope.RESOURCE;
+        if (!isLoggedIn || reply.status() == HttpURLConnection.HTTP_UNAVAILABLE) {
+            scope = RetryAfter.Scope.ACCOUNT;
+        } else if (reply.status() == TOO_MANY_REQUESTS) {
+            // Only the text tells the limits apart, as in Let's Encrypt's "too many new orders".
+            boolean isOfAccount =
+                    !(failure instanceof AcmeRateLimitedException)
+                            || String.valueOf(failure.getMessage()).contains("new orders");
+            scope = isOfAccount ? RetryAfter.Scope.ACCOUNT : RetryAfter.Scope.HOST;
+        }
+        return new RetryAfter(reply.retryAfter(), scope);
+    }
+
     private Login login() throws AcmeException {
+        Login login = findOrCreateAccount();
+        isLoggedIn = true;
+        return login;
+    }
+
+    private Login findOrCreateAccount() throws AcmeException {
         AccountBuilder builder =
                 new AccountBuilder()
                         .addEmail(acme.email())
@@ -227,23 +417,22 @@ final class AcmeAuthority implements AutoCloseable {
         }
     }
 
-    private static void trigger(Authorization authorization, Challenge challenge)
+    private void trigger(Authorization authorization, Challenge challenge)
             throws AcmeException, InterruptedException {
         challenge.trigger();
-        Status status = authorization.waitForCompletion(MAX_WAIT);
-        check(
-                status,
-                authorization.findChallenge(challenge.getType()).flatMap(Challenge::getError));
+        await(authorization, Status.PENDING, MAX_VALIDATION_PAUSE);
+        if (authorization.getStatus() != Status.VALID) {
+            throw rejection(
+                    authorization.findChallenge(challenge.getType()).flatMap(Challenge::getError));
+        }
     }
 
-    private static void check(Status status, Optional<Problem> problem) throws AcmeException {
-        if (status == Status.INVALID) {
-            throw new AcmeException(
-                    problem.flatMap(Problem::getDetail)
-                            .orElse(
-                                    "the certificate authority rejected the order without giving a"
-                                            + " reason"));
-        }
+    private static LostOrderException rejection(Optional<Problem> problem) {
+        return new LostOrderException(
+                problem.flatMap(Problem::getDetail)
+                        .orElse(
+                                "the certificate authority rejected the order without giving a"
+                                        + " reason"));
     }
 
     /**

@@ -1,5 +1,11 @@
 package io.neurocache.neurod.cluster.acme;
 
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.neurocache.neurod.cluster.acme.OrderQueue.Entry;
+import io.neurocache.neurod.cluster.acme.OrderQueue.Attempt;
+import io.neurocache.neurod.cluster.acme.AcmeAuthority.LostOrderException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
@@ -17,21 +23,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.X509EncodedKeySpec;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -45,14 +45,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeNetworkException;
-import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
  * Obtains and renews the certificates of public hosts through ACME. Every few seconds, the leader
- * checks which certificates are due and orders them from the certificate authority (CA), one at a
+ * asks the {@link OrderQueue} which certificates are due and orders them from the certificate authority (CA), one at a
  * time. The daemon on each node then {@linkplain #copy copies} the new certificates from the
  * replicated store to {@linkplain Acme#file files} and loads them. A failed order is logged and
  * retried later, while the old certificate stays in use.
@@ -80,29 +79,29 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      */
     private static final Duration RENEWAL_CHECK = Duration.ofHours(6);
 
+    /** After this time, further requests for renewal information wait for the next check. */
+    private static final Duration RENEWAL_CHECK_BUDGET = Duration.ofSeconds(5);
+
     private static final long MIN_CHECK_SECONDS = 60;
     private static final long MAX_CHECK_SECONDS = 86_400;
 
     private static final String ACCOUNT = "account";
-    private static final String CERTIFICATE = "certificate/";
     private static final String CHALLENGE = "challenge/";
-    private static final String PLAN = "plan/";
 
     private final ClusterAccess cluster;
     private final SealedStore store;
     private final Path directory;
     private final Clock clock;
-    private final SecureRandom random = new SecureRandom();
+
+    /** Whether the cluster has yet to learn that this node has started or has been reloaded. */
+    private final AtomicBoolean wantsRetry = new AtomicBoolean(true);
 
     private final LongAdder issued = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final Heartbeat heartbeat =
             new Heartbeat("acme", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 3_600);
 
-    /**
-     * The error message for each host whose last order failed. Only the leader fills this map, and
-     * it knows the cause of a failure only if it placed the order itself.
-     */
+    /** The error message for each host whose last order failed. Only the leader fills it. */
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
     private volatile @Nullable Settings settings;
@@ -128,7 +127,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private final Map<String, Instant> renewalChecks = new HashMap<>();
 
     /** The ACME configuration, together with the secret that encrypts the stored values. */
-    private record Settings(Acme acme, SharedSecret secret) {}
+    private record Settings(Acme acme, SharedSecret secret, OrderQueue queue) {}
 
     /**
      * Creates a manager that stays idle until {@link #configure} gives it hosts.
@@ -151,11 +150,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * @param secret the cluster's secret, from which the encryption key is derived
      */
     public synchronized void configure(@Nullable Acme acme, SharedSecret secret) {
-        boolean hasHosts = acme != null && !acme.hosts().isEmpty();
-        settings = hasHosts ? new Settings(Objects.requireNonNull(acme), secret) : null;
-        store.setSecret(secret);
-        failures.keySet().retainAll(acme == null ? Set.of() : acme.hosts());
-        challenges.keySet().removeIf(host -> acme == null || !acme.hosts().contains(host));
+        boolean hasHosts = use(acme, secret);
         refreshChallenges();
         if (hasHosts && executor == null) {
             executor =
@@ -167,6 +162,27 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         } else if (!hasHosts) {
             close();
         }
+    }
+
+    /** Replaces the configuration, and returns whether it has hosts that need certificates. */
+    boolean use(@Nullable Acme acme, SharedSecret secret) {
+        Set<String> hosts = acme == null ? Set.of() : acme.hosts();
+        store.setSecret(secret);
+        settings =
+                acme == null || hosts.isEmpty()
+                        ? null
+                        : new Settings(acme, secret, new OrderQueue(acme, store, clock));
+        failures.keySet().retainAll(hosts);
+        challenges.keySet().retainAll(hosts);
+        return !hosts.isEmpty();
+    }
+
+    /**
+     * Asks the leader to try all failed orders again, as soon as the CA's limits allow. A new
+     * manager does this by itself. This method does not block.
+     */
+    public void retryFailedOrders() {
+        wantsRetry.set(true);
     }
 
     /**
@@ -183,7 +199,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         store.setSecret(secret);
         boolean hasNew = false;
         for (String host : hosts) {
-            hasNew |= copy(host, store.read(CERTIFICATE + host));
+            hasNew |= copy(host, store.read(OrderQueue.CERTIFICATE + host));
         }
         return hasNew;
     }
@@ -241,57 +257,73 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     }
 
     /**
-     * Checks the certificate of every host. Exceptions are logged instead of thrown, because the
-     * executor would otherwise cancel the periodic check.
+     * Places all orders that are due. Exceptions are logged instead of thrown, because the executor
+     * would otherwise cancel the periodic check.
      */
     private void checkAll() {
-        Settings current = settings;
-        if (current == null) {
-            return;
-        }
-        store.setSecret(current.secret());
-        for (String host : current.acme().hosts()) {
-            try {
+        try {
+            do {
                 heartbeat.beat();
-                check(current.acme(), host);
-            } catch (IOException | GeneralSecurityException | RuntimeException e) {
-                LOG.warn("{}: cannot check the certificate, retrying: {}", host, e.toString());
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                return;
-            } finally {
-                heartbeat.rest();
-            }
+            } while (check());
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("cannot check the certificates, retrying: {}", e.toString());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            heartbeat.rest();
         }
     }
 
-    /** Orders a host's certificate if this node is the leader and the certificate is due. */
-    void check(Acme acme, String host)
-            throws IOException, GeneralSecurityException, InterruptedException {
+    /**
+     * Makes an attempt for the most urgent host that is due, if this node is the leader. It makes
+     * only one, because a renewal or a new configuration may take precedence by the time it ends.
+     *
+     * @return whether an attempt was made
+     */
+    boolean check() throws IOException, InterruptedException {
+        Settings current = settings;
+        if (current == null) {
+            return false;
+        }
+        store.setSecret(current.secret());
+        if (cluster.status().hasLeader()) {
+            sendRetryRequest(current.queue());
+        }
         if (!cluster.status().role().equals("leader")) {
-            failures.remove(host);
-            return;
+            failures.clear();
+            return false;
         }
         store.readAndRenew(ACCOUNT);
-        String certificate = store.readAndRenew(CERTIFICATE + host).text();
-        boolean isIssued = !certificate.isEmpty();
-        Stored stored = store.readAndRenew(PLAN + host);
-        RenewalPlan plan = RenewalPlan.parse(stored.text());
-        String authority = acme.directory().toString();
-        if (plan.isDue(clock.instant(), authority) || (!isIssued && plan.failures() == 0)) {
-            RenewalPlan next = plan.startOrder(clock.instant(), authority, random);
-            // The compare-and-set lets only one node place the order, even if two nodes believe
-            // that they are the leader.
-            if (store.replace(PLAN + host, stored.content(), next.text())) {
-                order(acme, host, next, isIssued && plan.directory().equals(authority));
+        List<Entry> entries = current.queue().read();
+        for (Entry entry : entries) {
+            if (entry.failures() > 0) {
+                failures.put(entry.host(), entry.failure());
+            } else {
+                failures.remove(entry.host());
             }
-        } else if (plan.failures() > 0) {
-            failures.putIfAbsent(
-                    host, "the last order did not succeed; next attempt at " + plan.next());
-        } else {
-            failures.remove(host);
-            if (isInFile(host, certificate)) {
-                followRenewalInfo(acme, host, stored, plan);
+        }
+        failures.keySet().retainAll(current.acme().hosts());
+        Instant now = clock.instant();
+        followRenewalInfo(current, entries);
+        for (Entry entry : entries) {
+            if (!entry.next().isAfter(now)) {
+                Attempt attempt = current.queue().start(entry);
+                if (attempt != null) {
+                    attempt(current.acme(), entry, attempt);
+                }
+                return attempt != null;
+            }
+        }
+        return false;
+    }
+
+    private void sendRetryRequest(OrderQueue queue) throws IOException, InterruptedException {
+        if (wantsRetry.getAndSet(false)) {
+            try {
+                queue.requestRetry();
+            } catch (IOException | InterruptedException e) {
+                wantsRetry.set(true);
+                throw e;
             }
         }
     }
@@ -330,15 +362,28 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
-    private void order(Acme acme, String host, RenewalPlan retry, boolean isRenewal)
+    private void attempt(Acme acme, Entry entry, Attempt attempt)
             throws IOException, InterruptedException {
-        try {
+        String host = entry.host();
+        String directoryUrl = acme.directory().toString();
+        boolean isRenewal =
+                !entry.certificate().isEmpty()
+                        && entry.plan().value().directory().equals(directoryUrl);
+        RetryAfter wait = RetryAfter.NONE;
+        try (AcmeAuthority authority = new AcmeAuthority(acme, accountKeys())) {
             // Identify the old certificate only in the first attempt, because a CA rejects a second
             // order that replaces the same certificate.
             X509Certificate replaced =
-                    isRenewal && retry.failures() == 1 ? current(host).leaf() : null;
-            ServerCertificate certificate = order(acme, host, retry.failures() - 1, replaced);
-            RenewalPlan next = install(host, certificate, retry.directory());
+                    isRenewal && attempt.earlierAttempts() == 0 ? current(host).leaf() : null;
+            ServerCertificate certificate;
+            try {
+                certificate = inTime(acme, () -> obtain(authority, host, attempt, replaced));
+            } catch (ExecutionException | TimeoutException e) {
+                wait = authority.retryAfter(cause(e));
+                throw e;
+            }
+            RenewalPlan next = install(host, certificate, directoryUrl);
+            attempt.succeeded(next);
             // After a renewal, wait before requesting the next renewal window. Otherwise, a window
             // that is always in the past would cause a new order every few seconds.
             renewalChecks.put(host, isRenewal ? clock.instant().plus(RENEWAL_CHECK) : Instant.MIN);
@@ -355,46 +400,56 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                 | IOException
                 | GeneralSecurityException
                 | RuntimeException e) {
-            reportFailure(host, retry, e);
+            reportFailure(host, attempt, cause(e), wait);
         }
         store.delete(CHALLENGE + host);
     }
 
-    /**
-     * Runs an order on a separate thread, so that the order can be abandoned if it takes too long.
-     */
-    private ServerCertificate order(
-            Acme acme, String host, int attempt, @Nullable X509Certificate replaced)
-            throws IOException,
-                    GeneralSecurityException,
-                    InterruptedException,
-                    ExecutionException,
-                    TimeoutException {
-        try (AcmeAuthority authority = new AcmeAuthority(acme, accountKeys())) {
-            AcmeAuthority.Publisher publisher = answer -> store.publish(CHALLENGE + host, answer);
-            var task = new FutureTask<>(() -> authority.order(host, attempt, replaced, publisher));
-            Thread.ofVirtual().name("acme-order").start(task);
-            try {
-                return task.get(MAX_ORDER_TIME.plus(acme.dnsDelay()).toSeconds(), TimeUnit.SECONDS);
-            } finally {
-                task.cancel(true);
-            }
+    private ServerCertificate obtain(
+            AcmeAuthority authority,
+            String host,
+            Attempt attempt,
+            @Nullable X509Certificate replaced)
+            throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
+        OpenOrder open = attempt.openOrder();
+        AcmeAuthority.Publisher publisher = answer -> store.publish(CHALLENGE + host, answer);
+        ServerCertificate certificate =
+                open == null
+                        ? authority.order(
+                                host, attempt.earlierAttempts(), replaced, publisher, attempt)
+                        : authority.resume(host, open);
+        try {
+            PemFiles.checkChain(
+                    "the certificate authority sent an unusable chain",
+                    certificate.chain(),
+                    "contact the authority if this persists");
+        } catch (IOException e) {
+            throw new LostOrderException(String.valueOf(e.getMessage()));
+        }
+        return certificate;
+    }
+
+    /** Runs an order on a separate thread, so that the attempt can end if it takes too long. */
+    private static ServerCertificate inTime(Acme acme, Callable<ServerCertificate> order)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        var task = new FutureTask<>(order);
+        Thread.ofVirtual().name("acme-order").start(task);
+        try {
+            return task.get(MAX_ORDER_TIME.plus(acme.dnsDelay()).toSeconds(), TimeUnit.SECONDS);
+        } finally {
+            task.cancel(true);
         }
     }
 
     /**
      * Stores a newly issued certificate in the cluster, and returns the plan for its renewal.
      *
-     * @throws IOException if the certificate is unusable or cannot be stored. A certificate that is
-     *     already due for renewal is stored but also causes this exception, so that the retry
-     *     delays limit the rate of further orders.
+     * @throws IOException if the certificate cannot be stored, or does not fit this node's clock. A
+     *     certificate that is already due for renewal is stored but also causes this exception. The
+     *     order stays open in these cases, so the next attempt gets the same certificate.
      */
     private RenewalPlan install(String host, ServerCertificate certificate, String authority)
             throws IOException, InterruptedException {
-        PemFiles.checkChain(
-                "the certificate authority sent an unusable chain",
-                certificate.chain(),
-                "contact the authority if this persists");
         Instant now = clock.instant();
         if (now.isAfter(certificate.expiresAt())) {
             throw new IOException(
@@ -407,13 +462,12 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                             + start
                             + "; check this node's clock");
         }
-        store.write(CERTIFICATE + host, PemFiles.encode(certificate));
+        store.write(OrderQueue.CERTIFICATE + host, PemFiles.encode(certificate));
         RenewalPlan next = RenewalPlan.of(certificate.leaf(), authority);
         if (next.isDue(now, authority)) {
             throw new IOException(
                     "the new certificate is already due for renewal; check this node's clock");
         }
-        store.write(PLAN + host, next.text());
         return next;
     }
 
@@ -427,32 +481,19 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
-    private void reportFailure(String host, RenewalPlan retry, Exception e)
+    private static Throwable cause(Exception e) {
+        return e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+    }
+
+    private void reportFailure(String host, Attempt attempt, Throwable cause, RetryAfter wait)
             throws IOException, InterruptedException {
         failed.increment();
-        Throwable cause =
-                e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-        RenewalPlan next =
-                cause instanceof AcmeRateLimitedException limited
-                        ? limited.getRetryAfter()
-                                .map(time -> retry.notBefore(time, clock.instant()))
-                                .orElse(retry)
-                        : retry;
-        if (!next.equals(retry)) {
-            store.write(PLAN + host, next.text());
+        if (cause instanceof LostOrderException) {
+            attempt.abandonOrder();
         }
-        String reason =
-                e instanceof TimeoutException
-                        ? "the certificate authority did not complete the order within "
-                                + MAX_ORDER_TIME.toMinutes()
-                                + " min"
-                        : reason(cause);
-        failures.put(host, reason);
-        LOG.warn(
-                "{}: cannot obtain a certificate: {}; next attempt at {}",
-                host,
-                reason,
-                next.next());
+        String failure = attempt.failed(reason(cause), wait);
+        failures.put(host, failure);
+        LOG.warn("{}: cannot obtain a certificate: {}", host, failure);
     }
 
     /**
@@ -460,6 +501,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * available.
      */
     private static String reason(Throwable failure) {
+        if (failure instanceof TimeoutException) {
+            return "the certificate authority did not complete the order within "
+                    + MAX_ORDER_TIME.toMinutes()
+                    + " min";
+        }
         if (failure.getClass() == IOException.class
                 || failure instanceof InvalidCertificateException) {
             return String.valueOf(failure.getMessage());
@@ -481,16 +527,40 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     }
 
     /**
-     * Requests the CA's suggested renewal window if a check is due, and moves the planned renewal
-     * into that window. This matters because a CA asks for an early renewal before it revokes a
+     * Requests the CA's suggested renewal windows that are due for a check, and moves the planned
+     * renewals into them. This matters because a CA asks for an early renewal before it revokes a
      * certificate.
      */
-    private void followRenewalInfo(Acme acme, String host, Stored stored, RenewalPlan plan)
-            throws IOException, GeneralSecurityException, InterruptedException {
-        Instant now = clock.instant();
-        if (now.isBefore(renewalChecks.getOrDefault(host, Instant.MIN))) {
+    private void followRenewalInfo(Settings current, List<Entry> entries)
+            throws IOException, InterruptedException {
+        if (current.queue().isPaused()) {
             return;
         }
+        Instant now = clock.instant();
+        long endNanos = System.nanoTime() + RENEWAL_CHECK_BUDGET.toNanos();
+        for (Entry entry : entries) {
+            String host = entry.host();
+            boolean isPlanned = entry.failures() == 0 && entry.next().isAfter(now);
+            if (isPlanned
+                    && !now.isBefore(renewalChecks.getOrDefault(host, Instant.MIN))
+                    && System.nanoTime() - endNanos < 0) {
+                try {
+                    followRenewalInfo(current, entry);
+                } catch (IOException | GeneralSecurityException | RuntimeException e) {
+                    LOG.warn("{}: cannot check when to renew: {}", host, e.toString());
+                }
+            }
+        }
+    }
+
+    private void followRenewalInfo(Settings current, Entry entry)
+            throws IOException, GeneralSecurityException, InterruptedException {
+        Acme acme = current.acme();
+        String host = entry.host();
+        if (!isInFile(host, entry.certificate())) {
+            return;
+        }
+        Instant now = clock.instant();
         renewalChecks.put(host, now.plus(RENEWAL_CHECK));
         try (AcmeAuthority authority = new AcmeAuthority(acme, accountKeys())) {
             var window = authority.renewalWindow(current(host).leaf());
@@ -504,13 +574,13 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                         host,
                         now.plusSeconds(Math.clamp(seconds, MIN_CHECK_SECONDS, MAX_CHECK_SECONDS)));
             }
-            RenewalPlan next = plan.within(window.get().start(), window.get().end(), random);
-            if (!next.equals(plan) && store.replace(PLAN + host, stored.content(), next.text())) {
+            Instant next = current.queue().reschedule(entry, window.get().start(), window.get().end());
+            if (next != null) {
                 LOG.info(
                         "{}: rescheduled the renewal for {}, as suggested by the certificate"
                                 + " authority",
                         host,
-                        next.next());
+                        next);
             }
         } catch (AcmeException e) {
             LOG.debug("{}: cannot fetch renewal information: {}", host, e.getMessage());
@@ -523,22 +593,12 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         Stored stored = store.readAndRenew(ACCOUNT);
         if (stored.text().isEmpty()) {
             KeyPair created = AcmeCertificates.newKeys();
-            Base64.Encoder base64 = Base64.getEncoder();
-            String text =
-                    base64.encodeToString(created.getPublic().getEncoded())
-                            + " "
-                            + base64.encodeToString(created.getPrivate().getEncoded());
-            if (!store.replace(ACCOUNT, stored.content(), text)) {
+            if (!store.replace(ACCOUNT, stored.content(), StoredKeys.text(created))) {
                 throw new IOException("another node has just created the ACME account");
             }
             return created;
         }
-        String[] keys = stored.text().split(" ", 2);
-        Base64.Decoder base64 = Base64.getDecoder();
-        KeyFactory factory = KeyFactory.getInstance("EC");
-        return new KeyPair(
-                factory.generatePublic(new X509EncodedKeySpec(base64.decode(keys[0]))),
-                factory.generatePrivate(new PKCS8EncodedKeySpec(base64.decode(keys[1]))));
+        return StoredKeys.parse(stored.text());
     }
 
     /** Stops the worker thread and aborts any order in progress. */

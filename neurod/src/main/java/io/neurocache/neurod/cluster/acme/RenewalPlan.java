@@ -4,12 +4,15 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Specifies when to order a host's next certificate. The plan is stored in the cluster, so that a
- * restart or a leader change does not cause an immediate retry of an order that has just failed.
+ * Specifies when to order a host's next certificate, unless the {@link OrderQueue} has a reason to
+ * do it sooner or later. The plan is stored in the cluster.
  *
  * @param failures the number of failed orders since the last certificate was issued. An order in
  *     progress counts as failed until it succeeds.
@@ -20,16 +23,18 @@ record RenewalPlan(Instant next, int failures, String directory) {
     static final RenewalPlan NONE = new RenewalPlan(Instant.EPOCH, 0, "");
 
     /**
-     * The delays after successive failures. They grow quickly because CAs limit failed attempts.
-     * Let's Encrypt, for example, allows five per host per hour.
+     * The delay until the next attempt, by how long the attempts have been failing. The early ones
+     * leave part of {@link Allowance#FAILURES} for the retries that an operator asks for.
      */
-    private static final List<Duration> RETRY_DELAYS =
-            List.of(
-                    Duration.ofMinutes(1),
-                    Duration.ofMinutes(5),
-                    Duration.ofMinutes(15),
-                    Duration.ofHours(1),
-                    Duration.ofHours(6));
+    private static final NavigableMap<Duration, Duration> RETRY_DELAYS =
+            new TreeMap<>(
+                    Map.of(
+                            Duration.ZERO, Duration.ofMinutes(1),
+                            Duration.ofSeconds(30), Duration.ofMinutes(4),
+                            Duration.ofMinutes(4), Duration.ofMinutes(10),
+                            Duration.ofMinutes(14), Duration.ofMinutes(25),
+                            Duration.ofHours(6), Duration.ofHours(1),
+                            Duration.ofDays(1), Duration.ofHours(6)));
 
     /**
      * The maximum fraction by which a delay is randomly extended, so that the retries for different
@@ -37,10 +42,6 @@ record RenewalPlan(Instant next, int failures, String directory) {
      */
     private static final double JITTER = 0.1;
 
-    /** The longest delay that a CA can request. Let's Encrypt's rate limits last up to a week. */
-    private static final Duration MAX_RETRY_DELAY = Duration.ofDays(7);
-
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final Duration SHORT_LIFETIME = Duration.ofDays(10);
 
     /** Truncates the time to whole seconds, which is the precision of the stored form. */
@@ -67,27 +68,28 @@ record RenewalPlan(Instant next, int failures, String directory) {
         // A retry this far in the future was scheduled with a wrong clock. The certificate could
         // expire before then.
         boolean isTooLate =
-                failures > 0 && next.isAfter(now.plus(MAX_RETRY_DELAY).plus(MAX_CLOCK_SKEW));
+                failures > 0 && Times.isFromWrongClock(next.minus(RetryAfter.MAX_DELAY), now);
         return !now.isBefore(next) || isTooLate || !directory.equals(currentDirectory);
     }
 
     /**
      * Returns the plan to store when an order starts. It schedules a retry in case the order fails.
+     *
+     * @param since when the current series of attempts began
      */
-    RenewalPlan startOrder(Instant now, String currentDirectory, RandomGenerator random) {
+    RenewalPlan startOrder(Instant now, Instant since, String currentDirectory, RandomGenerator random) {
         int count = directory.equals(currentDirectory) ? failures + 1 : 1;
-        Duration delay = RETRY_DELAYS.get(Math.min(count, RETRY_DELAYS.size()) - 1);
+        Duration failing = Duration.between(since, now).abs();
+        Duration delay = Objects.requireNonNull(RETRY_DELAYS.floorEntry(failing)).getValue();
         long jitter = (long) (delay.toMillis() * JITTER * random.nextDouble());
         return new RenewalPlan(now.plus(delay).plusMillis(jitter), count, currentDirectory);
     }
 
     /**
      * Returns a plan that is due no earlier than the given time, as a CA may require after rate
-     * limiting an order. The delay is capped at one week.
+     * limiting an order.
      */
-    RenewalPlan notBefore(Instant requested, Instant now) {
-        Instant limit = now.plus(MAX_RETRY_DELAY);
-        Instant earliest = requested.isAfter(limit) ? limit : requested;
+    RenewalPlan notBefore(Instant earliest) {
         return next.isBefore(earliest) ? new RenewalPlan(earliest, failures, directory) : this;
     }
 

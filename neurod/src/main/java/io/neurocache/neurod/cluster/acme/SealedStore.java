@@ -35,6 +35,8 @@ final class SealedStore {
      * @param isCurrent false if the value was sealed with an old secret that is being rotated out
      */
     record Stored(Content content, String text, boolean isCurrent) {
+        static final Stored ABSENT = new Stored(new Content.Absent(), "", true);
+
         boolean isUnreadable() {
             return text.isEmpty() && content instanceof Content.Value;
         }

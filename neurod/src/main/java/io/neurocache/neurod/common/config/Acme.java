@@ -1,5 +1,13 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.base.Sha256;
+import io.neurocache.edge.model.config.Site;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
@@ -18,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     of service.
  * @param authorities the PEM file with the CAs to trust when connecting to the ACME directory, or
  *     null to use the JDK's trust store
- * @param hosts the lowercase host names that need certificates
- * @param schemes the schemes of the public listeners through which the CA can validate the hosts
- *     (never empty)
+ * @param sites the site of each lowercase host name that needs a certificate
+ * @param listeners the public listeners through which the CA can validate the hosts (never empty)
  * @param dns how to publish records for the DNS-01 challenge, or null if that challenge is not used
  * @param dnsDelay how long a record takes to propagate to all name servers of its zone
  * @param binding the operator's existing account with the CA, or null if the CA does not require
@@ -30,8 +37,8 @@ public record Acme(
         String email,
         URI directory,
         @Nullable Path authorities,
-        Set<String> hosts,
-        List<Listener.Scheme> schemes,
+        Map<String, Site> sites,
+        List<Listener> listeners,
         @Nullable Dns dns,
         Duration dnsDelay,
         @Nullable Binding binding) {
@@ -43,6 +50,10 @@ public record Acme(
      */
     private static final Set<String> PRIVATE_DOMAINS =
             Set.of("arpa", "example", "home", "internal", "invalid", "lan", "local", "localhost");
+
+    /** The addresses that Let's Encrypt refuses as examples (RFC 2606). */
+    private static final Pattern EXAMPLE_ADDRESS =
+            Pattern.compile("(?i).*(@example\\.(com|net|org)|[@.]example)\\.?");
 
     /** A way to publish the TXT records for the DNS-01 challenge. */
     public sealed interface Dns {}
@@ -82,8 +93,48 @@ public record Acme(
     }
 
     public Acme {
-        hosts = Set.copyOf(hosts);
-        schemes = List.copyOf(schemes);
+        sites = Map.copyOf(sites);
+        listeners = List.copyOf(listeners);
+    }
+
+    /** Returns the lowercase host names that need certificates. */
+    public Set<String> hosts() {
+        return sites.keySet();
+    }
+
+    /** Returns the schemes through which the CA can validate the hosts. */
+    public List<Listener.Scheme> schemes() {
+        return listeners.stream().map(Listener::scheme).distinct().sorted().toList();
+    }
+
+    /**
+     * Returns a digest that changes with these settings and with those of a host's site, but not
+     * with other sites. It takes time in proportion to the site's rules.
+     */
+    public String digest(String host) {
+        Site site = Objects.requireNonNull(sites.get(host));
+        List<Object> parts =
+                new ArrayList<>(
+                        List.of(email, directory, dnsDelay, listeners, site.hosts(), site.servesHttp()));
+        parts.add(authorities + " " + dns);
+        if (dns instanceof Rfc2136 server) {
+            parts.add(List.of(server.keyName, server.algorithm, server.secret, server.alias));
+        }
+        if (binding != null) {
+            parts.add(List.of(binding.keyId, binding.hmac));
+        }
+        site.rules().forEach(rule -> parts.add(rule.describe(rule.keys())));
+        return Sha256.hex(parts.toString());
+    }
+
+    /** Returns why a CA is certain to refuse an email address, or empty if it may accept it. */
+    public static Optional<String> refusal(URI directory, String email) {
+        String server = String.valueOf(directory.getHost()).toLowerCase(Locale.ROOT);
+        return server.endsWith(".api.letsencrypt.org") && EXAMPLE_ADDRESS.matcher(email).matches()
+                ? Optional.of(
+                        "Let's Encrypt refuses addresses at example domains; use your own email"
+                                + " address")
+                : Optional.empty();
     }
 
     /**

@@ -1,5 +1,10 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.Flaw;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Optional;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
@@ -12,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,16 +65,21 @@ final class AcmeReader {
             return null;
         }
         HostMap<CertificateSource.Files> certificates = new HostMap<>(sites.certificates);
-        Set<String> hosts =
-                new HostMap<>(sites.sites)
-                        .hosts().stream()
-                                .filter(host -> certificates.findNamed(host) == null)
-                                .filter(host -> Acme.canIssue(directory, host))
-                                .filter(host -> dns != null || !host.startsWith("*"))
-                                .collect(Collectors.toSet());
-        List<Listener.Scheme> schemes =
-                listeners.stream().map(Listener::scheme).distinct().sorted().toList();
-        return new Acme(email, directory, authorities, hosts, schemes, dns, delay, binding);
+        Map<String, Site> hosts = new HashMap<>(new HostMap<>(sites.sites).byHost());
+        hosts.keySet()
+                .removeIf(host ->
+                        certificates.findNamed(host) != null
+                                || !Acme.canIssue(directory, host)
+                                || (dns == null && host.startsWith("*")));
+        if (!hosts.isEmpty()) {
+            // A flaw rejects a change, but does not keep a node with this address from starting.
+            var _ = acme.name(emailKey, text -> text, text -> placeholder(directory, text));
+        }
+        return new Acme(email, directory, authorities, hosts, listeners, dns, delay, binding);
+    }
+
+    private static Optional<Flaw> placeholder(URI directory, String email) {
+        return Acme.refusal(directory, email).map(why -> new Flaw(Flaw.Type.PLACEHOLDER, why));
     }
 
     private static Acme.@Nullable Binding binding(YamlMapping acme) {

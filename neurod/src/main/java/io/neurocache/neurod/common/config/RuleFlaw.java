@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.edge.model.config.Flaw;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,14 +10,22 @@ import java.util.Map;
 /**
  * A rule in origins.yaml that cannot match, or that probably matches something other than intended.
  * A change must not add a rule that cannot match. A configuration that already has one stays
- * usable, because an upgrade would otherwise take its sites down.
+ * usable, because an upgrade would otherwise take its sites down. The same holds for a setting
+ * whose value is a placeholder.
  *
  * @param position the file, line and column
  * @param message names the rule and says what is wrong with it, without revealing secrets
  * @param value the key and the text that has the flaw, which may be a secret
- * @param isError whether the rule cannot match
  */
-public record RuleFlaw(String position, String message, String value, boolean isError) {
+public record RuleFlaw(String position, String message, String value, Flaw.Type type) {
+    boolean isError() {
+        return type.isError();
+    }
+
+    boolean cannotMatch() {
+        return isError() && type != Flaw.Type.PLACEHOLDER;
+    }
+
     /**
      * Returns the flaws that a change adds. A rule may move to another line, but a second copy of
      * it is new.

@@ -1,23 +1,16 @@
 package io.neurocache.neurod.cluster.acme;
 
+import java.util.Objects;
+import io.neurocache.neurod.common.config.OriginsFile;
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.x509.CertificateIssuer.Validity;
-import io.neurocache.cluster.protocol.Content;
-import io.neurocache.cluster.protocol.KvRequest;
-import io.neurocache.cluster.protocol.NodeStatus;
-import io.neurocache.cluster.protocol.Reply;
-import io.neurocache.cluster.protocol.Request;
-import io.neurocache.edge.model.config.Listener.Scheme;
-import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.common.config.Acme;
-import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.SharedSecret;
-import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.testing.TestTimeouts;
 import java.net.URI;
 import java.nio.file.Files;
@@ -27,15 +20,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,66 +35,34 @@ final class CertificateManagerTest {
     private static final String NEW = "another-secret-of-thirty-two-or-more";
 
     /** Refuses connections: nothing listens on port 1. */
-    private static final Acme ACME =
-            new Acme(
-                    "ops@example.com",
-                    URI.create("http://127.0.0.1:1/dir"),
-                    null,
-                    Set.of(HOST),
-                    List.of(Scheme.HTTP, Scheme.HTTPS),
-                    null,
-                    Duration.ZERO,
-                    null);
+    private static final URI NOWHERE = URI.create("http://127.0.0.1:1/dir");
 
     @TempDir Path directory;
 
     private final StoreOfOne cluster = new StoreOfOne();
     private final SealedStore store = new SealedStore(cluster);
 
-    /** A cluster that applies writes at once. */
-    private static final class StoreOfOne extends FakeClusterAccess {
-        private final Map<ByteString, Content> values = new ConcurrentHashMap<>();
-        private final AtomicInteger reads = new AtomicInteger();
-        private volatile String role = "follower";
+    private Acme unreachable;
 
-        @Override
-        public void sendToLeader(LongFunction<Request> request, Consumer<Reply> callback) {
-            callback.accept(apply(request.apply(1)));
-        }
+    @BeforeEach
+    void readConfiguration() throws Exception {
+        unreachable = read(NOWHERE, "");
+    }
 
-        private Reply apply(Request request) {
-            switch (request) {
-                case KvRequest.Put put -> values.put(put.key(), new Content.Value(put.value()));
-                case KvRequest.Del del -> values.remove(del.key());
-                case KvRequest.Cas cas -> {
-                    Content actual = values.getOrDefault(cas.key(), new Content.Absent());
-                    if (!actual.equals(cas.expect())) {
-                        return new Reply.CasFailed(actual, "");
-                    }
-                    values.put(cas.key(), new Content.Value(cas.value()));
-                }
-                default -> {
-                    return new Reply.Failed(ErrorCode.INVALID_REQUEST, "");
-                }
-            }
-            return new Reply.Written(1);
-        }
+    private Acme read(URI authority, String more) throws Exception {
+        return read(
+                "acme: { email: ops@example.com, directory: '%s'%s }\nsites: { %s: 3000 }"
+                        .formatted(authority, more, HOST));
+    }
 
-        @Override
-        public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
-            reads.incrementAndGet();
-            callback.accept(Optional.of(values.getOrDefault(key, new Content.Absent())));
-        }
-
-        @Override
-        public NodeStatus status() {
-            return new NodeStatus(1, "v", 1, role, 1, 1, 0, 0, 0, 0, 0, 0, 0, List.of(), 1, 1);
-        }
+    private Acme read(String text) throws Exception {
+        Path file = Files.writeString(directory.resolve("origins.yaml"), text);
+        return Objects.requireNonNull(OriginsFile.read(file).acme());
     }
 
     private CertificateManager start(String... secrets) {
         CertificateManager manager = new CertificateManager(cluster, directory, Clock.systemUTC());
-        manager.configure(ACME, SharedSecret.of(List.of(secrets)));
+        manager.configure(unreachable, SharedSecret.of(List.of(secrets)));
         return manager;
     }
 
@@ -132,25 +87,177 @@ final class CertificateManagerTest {
      * reports.
      */
     private String lead(FakeAuthority authority, int today) throws Exception {
+        return lead(read(authority.directory(), ""), day(today));
+    }
+
+    private String lead(Acme acme, Instant now) throws Exception {
         cluster.role = "leader";
-        var acme =
-                new Acme(
-                        ACME.email(),
-                        authority.directory(),
-                        null,
-                        ACME.hosts(),
-                        ACME.schemes(),
-                        null,
-                        Duration.ZERO,
-                        null);
-        Clock clock = Clock.fixed(day(today), ZoneOffset.UTC);
-        try (var manager = new CertificateManager(cluster, directory, clock)) {
+        SharedSecret secret = SharedSecret.of(List.of(OLD));
+        try (var manager =
+                new CertificateManager(cluster, directory, Clock.fixed(now, ZoneOffset.UTC))) {
+            manager.use(acme, secret);
             for (int i = 0; i < 6; i++) {
-                manager.copy(acme.hosts(), SharedSecret.of(List.of(OLD)));
-                manager.check(acme, HOST);
+                manager.copy(acme.hosts(), secret);
+                manager.check();
             }
             return manager.problem();
         }
+    }
+
+    @Test
+    void aReloadOfAFollowerMakesTheLeaderTryAgain() throws Exception {
+        SharedSecret secret = SharedSecret.of(List.of(OLD));
+        try (var leader = new CertificateManager(cluster, directory, Clock.systemUTC());
+                var follower = new CertificateManager(cluster, directory, Clock.systemUTC())) {
+            leader.use(unreachable, secret);
+            follower.use(unreachable, secret);
+            assertFalse(follower.check());
+            cluster.role = "leader";
+            assertTrue(leader.check());
+            assertFalse(leader.check());
+
+            cluster.role = "follower";
+            follower.retryFailedOrders();
+            assertFalse(follower.check());
+            cluster.role = "leader";
+
+            assertTrue(leader.check());
+            assertFalse(leader.check());
+        }
+    }
+
+    @Test
+    void aRestartLoopStaysWithinTheLimitOnFailures() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.fail("/new", 403, "", Integer.MAX_VALUE);
+            for (int start = 1; start <= 7; start++) {
+                assertThat(lead(authority, 0)).contains("Refused", "next attempt at");
+                assertEquals(Math.min(start, 5), authority.requests("/new"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/new, 429, 3600", "/new, 503, 3600", "/account, 429, 3600", "/chain, 503, 3600"})
+    void retryAfterOutlastsARestartAndIgnoresTheClock(String path, int status, String seconds)
+            throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            Acme acme = read(authority.directory(), "");
+            authority.fail(path, status, seconds, 1);
+            assertThat(lead(acme, day(0))).contains("next attempt at 2027-01-01T01:00:00Z");
+            int requests = authority.requests("/dir");
+
+            assertThat(lead(acme, day(0).plusSeconds(3599))).contains("Refused");
+            assertEquals(requests, authority.requests("/dir"));
+            assertEquals("", lead(acme, day(0).plusSeconds(3600)));
+            assertEquals(1, authority.issued.get());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"too many new orders, 1", "too many certificates, 2"})
+    void onlyALimitOfTheAccountHoldsUpOtherHosts(String detail, int orders) throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            Acme acme =
+                    read(
+                            "acme: { email: a@b, directory: '%s' }\nsites: { a.test: 1, %s: 1 }"
+                                    .formatted(authority.directory(), HOST));
+            authority.detail = detail;
+            authority.fail("/new", 429, "3600", 1);
+            lead(acme, day(0));
+            assertEquals(1, authority.requests("/new"));
+
+            lead(acme, day(0).plusSeconds(30));
+            assertEquals(orders, authority.requests("/new"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/chain, 503", "/chain, 404", "/order, 500"})
+    void oneFailedRequestDoesNotEndTheAttempt(String path, int status) throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.fail(path, status, "", 1);
+
+            assertEquals("", lead(authority, 0));
+            assertEquals(1, authority.issued.get());
+        }
+    }
+
+    @Test
+    void aSlowOrderIsContinuedAfterARestart() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.isProcessing = true;
+            assertThat(lead(authority, 0)).contains("still working");
+            authority.isProcessing = false;
+
+            assertEquals("", lead(authority, 3));
+            assertThat(Acme.file(directory, HOST)).exists();
+            assertEquals(1, authority.orders.get());
+            assertEquals(1, authority.issued.get());
+        }
+    }
+
+    @Test
+    void anOrderThatNeverEndsIsReplacedAfterTwoDays() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.isProcessing = true;
+            for (int today : new int[] {0, 1, 3}) {
+                assertThat(lead(authority, today)).contains("still working");
+                assertEquals(1, authority.orders.get());
+            }
+            lead(authority, 4);
+            assertEquals(2, authority.orders.get());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anOrderThatTheAuthorityHasForgottenIsReplaced() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.isProcessing = true;
+            lead(authority, 0);
+            authority.isProcessing = false;
+            authority.fail("/order", 404, "", 4);
+
+            assertThat(lead(authority, 1)).contains("no longer has the order");
+            assertEquals("", lead(authority, 1));
+            assertEquals(2, authority.orders.get());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"70, already due", "365, already expired"})
+    void aFastClockCostsNoCertificate(int wrongDay, String problem) throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            assertThat(lead(authority, wrongDay)).contains(problem);
+            assertThat(lead(authority, wrongDay + 1)).contains(problem);
+
+            assertEquals("", lead(authority, 0));
+            assertThat(Acme.file(directory, HOST)).exists();
+            assertEquals(1, authority.issued.get());
+        }
+    }
+
+    @Test
+    void aCertificateFromAFastAuthorityIsInstalledOnceItIsValid() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            lead(authority, 0);
+            authority.validity = days(61, 150);
+            assertThat(lead(authority, 60)).contains("is not valid until");
+
+            assertEquals("", lead(authority, 61));
+            assertEquals(2, authority.issued.get());
+        }
+    }
+
+    /** The missing CA file would end the attempt too, so the test can never reach the network. */
+    @Test
+    void anExampleAddressIsNotSentToLetsEncrypt() throws Exception {
+        Path authorities = Files.createFile(directory.resolve("ca.pem"));
+        Acme acme = read("acme: { email: you@example.com, ca: ca.pem }\nsites: { shop.com: 1 }");
+        Files.delete(authorities);
+
+        assertThat(lead(acme, day(0))).contains("shop.com", "use your own email address");
     }
 
     @ParameterizedTest
@@ -238,9 +345,9 @@ final class CertificateManagerTest {
         store.write("certificate/" + HOST, "a certificate");
         store.write("challenge/" + HOST, "token.key");
         try (CertificateManager manager = start(OLD)) {
-            assertTrue(manager.copy(ACME.hosts(), SharedSecret.of(List.of(OLD))));
+            assertTrue(manager.copy(unreachable.hosts(), SharedSecret.of(List.of(OLD))));
             assertEquals("a certificate", Files.readString(Acme.file(directory, HOST)));
-            assertFalse(manager.copy(ACME.hosts(), SharedSecret.of(List.of(OLD))));
+            assertFalse(manager.copy(unreachable.hosts(), SharedSecret.of(List.of(OLD))));
             assertEquals("token.key", manager.find(HOST));
             assertEquals("", manager.find("other.example.com"));
         }
@@ -266,18 +373,11 @@ final class CertificateManagerTest {
     }
 
     @Test
-    void anErrorBeforeTheAuthorityIsContactedCountsAsAFailedOrder() {
+    void anErrorBeforeTheAuthorityIsContactedCountsAsAFailedOrder() throws Exception {
         cluster.role = "leader";
-        var acme =
-                new Acme(
-                        ACME.email(),
-                        ACME.directory(),
-                        directory.resolve("missing-ca.pem"),
-                        ACME.hosts(),
-                        List.of(Scheme.HTTP),
-                        null,
-                        Duration.ZERO,
-                        null);
+        Path authorities = Files.createFile(directory.resolve("missing-ca.pem"));
+        Acme acme = read(NOWHERE, ", ca: missing-ca.pem");
+        Files.delete(authorities);
         try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
             manager.configure(acme, SharedSecret.of(List.of(OLD)));
 
@@ -292,7 +392,7 @@ final class CertificateManagerTest {
         cluster.role = "leader";
         Clock ahead = Clock.offset(Clock.systemUTC(), Duration.ofDays(365));
         try (var manager = new CertificateManager(cluster, directory, ahead)) {
-            manager.configure(ACME, SharedSecret.of(List.of(OLD)));
+            manager.configure(unreachable, SharedSecret.of(List.of(OLD)));
             await(() -> manager.failed() == 1);
         }
 
@@ -315,16 +415,17 @@ final class CertificateManagerTest {
 
     @Test
     void theLeaderSealsTheAccountAgainWithoutAnOrder() throws Exception {
-        cluster.role = "leader";
-        try (CertificateManager manager = start(OLD)) {
-            await(() -> manager.failed() == 1);
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            assertEquals("", lead(authority, 0));
+            unreachable = read(authority.directory(), "");
         }
         store.setSecret(SharedSecret.of(List.of(NEW)));
         assertTrue(store.read("account").isUnreadable());
 
-        try (CertificateManager manager = start(NEW, OLD)) {
-            await(() -> !assertDoesNotThrow(() -> store.read("account")).isUnreadable());
-            assertEquals(0, manager.failed());
+        try (var manager = new CertificateManager(cluster, directory, Clock.fixed(day(1), ZoneOffset.UTC))) {
+            manager.use(unreachable, SharedSecret.of(List.of(NEW, OLD)));
+            assertFalse(manager.check());
+            assertFalse(store.read("account").isUnreadable());
         }
     }
 
@@ -351,16 +452,6 @@ final class CertificateManagerTest {
     void skipsUnwritableFilesAndReplacesCorruptFiles() throws Exception {
         SharedSecret secret = SharedSecret.of(List.of(OLD));
         Set<String> hosts = Set.of("a.example.com", "b.example.com", "c.example.com");
-        var acme =
-                new Acme(
-                        ACME.email(),
-                        ACME.directory(),
-                        null,
-                        hosts,
-                        List.of(Scheme.HTTP),
-                        null,
-                        Duration.ZERO,
-                        null);
         store.setSecret(secret);
         for (String host : hosts) {
             store.write("certificate/" + host, "for " + host);
@@ -368,12 +459,12 @@ final class CertificateManagerTest {
         Files.createDirectories(Acme.file(directory, "a.example.com").resolve("obstacle"));
         Path damaged = Acme.file(directory, "b.example.com");
         try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
-            assertTrue(manager.copy(acme.hosts(), secret));
+            assertTrue(manager.copy(hosts, secret));
             assertEquals(
                     "for c.example.com", Files.readString(Acme.file(directory, "c.example.com")));
 
             Files.write(damaged, new byte[] {-1});
-            assertTrue(manager.copy(acme.hosts(), secret));
+            assertTrue(manager.copy(hosts, secret));
             assertEquals("for b.example.com", Files.readString(damaged));
         }
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.address.HostPort;
-import io.neurocache.edge.model.config.Listener.Scheme;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.neurod.cluster.acme.DnsRecord.Action;
 import io.neurocache.neurod.common.config.Acme;
 import java.io.DataInputStream;
@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -161,8 +161,8 @@ final class DnsRecordTest {
                         "a@b",
                         URI.create("https://ca/dir"),
                         null,
-                        Set.of(),
-                        List.of(Scheme.HTTP, Scheme.HTTPS),
+                        Map.of(),
+                        Listener.DEFAULTS,
                         new Acme.Hook(folder),
                         Duration.ZERO,
                         null);

@@ -1,5 +1,8 @@
 package io.neurocache.neurod.cluster.acme;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -36,6 +39,14 @@ final class FakeAuthority implements AutoCloseable {
 
     final AtomicInteger orders = new AtomicInteger();
 
+    final AtomicInteger issued = new AtomicInteger();
+
+    /** Whether finalized orders stay in progress, with the request to come back in ten minutes. */
+    volatile boolean isProcessing;
+
+    /** The text of the errors. */
+    volatile String detail = "Refused";
+
     /** The validity period of the next certificate. */
     volatile Validity validity;
 
@@ -49,6 +60,11 @@ final class FakeAuthority implements AutoCloseable {
     private final HttpServer server;
     private volatile String chain = "";
 
+    private final Map<String, Integer> requests = new ConcurrentHashMap<>();
+    private volatile Fault fault = new Fault("", 0, "", new AtomicInteger());
+
+    private record Fault(String path, int status, String retryAfter, AtomicInteger remaining) {}
+
     FakeAuthority(String host, Validity validity) throws IOException {
         this.host = host;
         this.validity = validity;
@@ -61,6 +77,28 @@ final class FakeAuthority implements AutoCloseable {
         return URI.create(address() + "/dir");
     }
 
+    /** Answers the next requests for a path with an error, and a Retry-After unless it is empty. */
+    void fail(String path, int status, String retryAfter, int times) {
+        fault = new Fault(path, status, retryAfter, new AtomicInteger(times));
+    }
+
+    int requests(String path) {
+        return requests.getOrDefault(path, 0);
+    }
+
+    private void refuse(HttpExchange exchange, Fault with) throws IOException {
+        byte[] body =
+                "{\"type\": \"urn:ietf:params:acme:error:%s\", \"detail\": \"%s\"}"
+                        .formatted(with.status == 429 ? "rateLimited" : "serverInternal", detail)
+                        .getBytes(UTF_8);
+        exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
+        if (!with.retryAfter.isEmpty()) {
+            exchange.getResponseHeaders().set("Retry-After", with.retryAfter);
+        }
+        exchange.sendResponseHeaders(with.status, body.length);
+        exchange.getResponseBody().write(body);
+    }
+
     private String address() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
@@ -69,11 +107,20 @@ final class FakeAuthority implements AutoCloseable {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
             String request = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            requests.merge(path, 1, Integer::sum);
+            Fault current = fault;
+            if (path.equals(current.path) && current.remaining.getAndDecrement() > 0) {
+                refuse(exchange, current);
+                return;
+            }
             byte[] body = reply(path, request).replace("@", address()).getBytes(UTF_8);
             String type = path.equals("/chain") ? "pem-certificate-chain" : "json";
             exchange.getResponseHeaders().set("Content-Type", "application/" + type);
             exchange.getResponseHeaders().set("Replay-Nonce", "bm9uY2U");
             exchange.getResponseHeaders().set("Location", address() + "/order");
+            if (status().equals("processing") && Set.of("/order", "/finalize").contains(path)) {
+                exchange.getResponseHeaders().set("Retry-After", "600");
+            }
             exchange.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);
         } catch (GeneralSecurityException e) {
@@ -90,6 +137,7 @@ final class FakeAuthority implements AutoCloseable {
             orders.incrementAndGet();
             chain = "";
         } else if (path.equals("/finalize")) {
+            issued.incrementAndGet();
             chain = issue(requestedKey(request));
         }
         return switch (path) {
@@ -105,8 +153,15 @@ final class FakeAuthority implements AutoCloseable {
                     {"status": "%s", "authorizations": [],
                      "finalize": "@/finalize", "certificate": "@/chain"}
                     """
-                            .formatted(chain.isEmpty() ? "ready" : "valid");
+                            .formatted(status());
         };
+    }
+
+    private String status() {
+        if (chain.isEmpty()) {
+            return "ready";
+        }
+        return isProcessing ? "processing" : "valid";
     }
 
     private static PublicKey requestedKey(String request) throws GeneralSecurityException {

@@ -21,24 +21,12 @@ final class RenewalPlanTest {
     }
 
     @Test
-    void backsOffAfterFailures() {
-        RenewalPlan plan = RenewalPlan.NONE;
-        for (int minutes : new int[] {1, 5, 15, 60, 360, 360}) {
-            plan = plan.startOrder(NOW, AUTHORITY, random);
-            long seconds = Duration.between(NOW, plan.next()).toSeconds();
-            assertTrue(seconds >= 60L * minutes && seconds <= 66L * minutes, plan::toString);
-            assertFalse(plan.isDue(NOW.plusSeconds(59), AUTHORITY));
-        }
-        assertEquals(6, plan.failures());
-    }
-
-    @Test
     void triesANewCaImmediatelyAndResetsTheFailureCount() {
         RenewalPlan plan = new RenewalPlan(NOW.plusSeconds(9), 4, AUTHORITY);
         String other = "https://other.example.com/dir";
 
         assertTrue(plan.isDue(NOW, other));
-        assertEquals(1, plan.startOrder(NOW, other, random).failures());
+        assertEquals(1, plan.startOrder(NOW, NOW, other, random).failures());
     }
 
     @Test
@@ -65,17 +53,17 @@ final class RenewalPlanTest {
     void honorsTheCaRetryDelay() {
         RenewalPlan plan = new RenewalPlan(NOW, 1, AUTHORITY);
 
-        assertEquals(plan, plan.notBefore(NOW.minusSeconds(1), NOW));
-        assertEquals(NOW.plusSeconds(1), plan.notBefore(NOW.plusSeconds(1), NOW).next());
+        assertEquals(plan, plan.notBefore(NOW.minusSeconds(1)));
+        assertEquals(NOW.plusSeconds(1), plan.notBefore(NOW.plusSeconds(1)).next());
     }
 
     @Test
-    void retriesWithinAWeekButDoesNotRenewEarly() {
+    void distrustsADistantRetryButDoesNotRenewEarly() {
         Instant distant = NOW.plus(Duration.ofDays(60));
-        RenewalPlan limited = new RenewalPlan(NOW, 1, AUTHORITY).notBefore(distant, NOW);
+        Instant inAWeek = NOW.plus(RetryAfter.MAX_DELAY);
 
-        assertFalse(limited.isDue(NOW.minusSeconds(60), AUTHORITY));
-        assertTrue(limited.isDue(NOW.plus(Duration.ofDays(7)), AUTHORITY));
+        assertFalse(new RenewalPlan(inAWeek, 1, AUTHORITY).isDue(NOW.minusSeconds(60), AUTHORITY));
+        assertTrue(new RenewalPlan(distant, 1, AUTHORITY).isDue(NOW, AUTHORITY));
         assertFalse(new RenewalPlan(distant, 0, AUTHORITY).isDue(NOW, AUTHORITY));
     }
 }

@@ -76,6 +76,34 @@ final class AcmeReaderTest {
         assertThat(errors.toString()).doesNotContain("hunter2");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "shop.com | you@example.com | true",
+                "shop.com | You@Example.ORG. | true",
+                "shop.com | you@shop.example | true",
+                "shop.com | { email: a@example.net, directory:"
+                        + " 'https://acme-staging-v02.api.letsencrypt.org/directory' } | true",
+                "shop.com | you@my-example.com | false",
+                "shop.com | { email: you@example.com, directory: 'https://ca.internal' } | false",
+                "shop.example | you@example.com | false"
+            })
+    void aChangeMustNotSendAnExampleAddressToLetsEncrypt(
+            String host, String acme, boolean isRefused) throws Exception {
+        Origins origins = OriginsFile.read(write("sites: { " + host + ": 1 }\nacme: " + acme));
+
+        if (isRefused) {
+            assertThat(assertThrows(ConfigException.class, () -> origins.checkAgainst(Origins.NONE)))
+                    .hasMessageContaining("origins.yaml:2:")
+                    .hasMessageContaining("use your own email address");
+        } else {
+            origins.checkAgainst(Origins.NONE);
+        }
+        origins.checkAgainst(origins);
+        assertThat(origins.rulesThatCannotMatch()).isEmpty();
+    }
+
     @Test
     void dnsChallengeCertifiesWildcardsButNotTheDefaultSite() throws Exception {
         String text =
