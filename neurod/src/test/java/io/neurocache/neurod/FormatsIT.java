@@ -1,5 +1,27 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.x509.Certificates;
+import io.neurocache.cluster.recovery.ClusterRecovery;
+import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.common.config.Options;
+import io.neurocache.neurod.common.config.Settings;
+import io.neurocache.neurod.common.http.Query;
+import io.neurocache.neurod.monitoring.metrics.MetricsHistory;
+import io.neurocache.neurod.monitoring.metrics.SiteHistory;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URLConnection;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +34,6 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.common.config.StartException;
-import io.neurocache.neurod.common.config.TestSettings;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.VersionRange;
 import io.neurocache.testing.TestTimeouts;
@@ -53,10 +74,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Starts nodes on recorded data directories, one for each cluster version. The directory for a
- * released version never changes. Each has a key in its snapshot, one in its log, a configuration
- * and an upload, and lacks secrets and {@code raft/state/}. From version 2 on, the snapshot and the
- * log also contain a withdrawal.
+ * Starts nodes on recorded data directories, one for each cluster version. Each has a key in its
+ * snapshot, one in its log, a configuration and an upload. From version 2 on, the snapshot and the
+ * log also contain a withdrawal. The files of a released version never change. They include a
+ * backup and a list of their contents, and come from neurod/acceptance/upgrade/record.py.
  */
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)
@@ -66,46 +87,173 @@ final class FormatsIT {
     private static final String SEGMENT = "raft/log-0000000001.seg";
     private static final String SNAPSHOT = "raft/raft-1.snap";
 
+    private static final int RELEASED = 1;
+    private static final String HOST = "shop.example";
+
     @TempDir Path data;
+    @TempDir Path folder;
+
+    /** What the recording script stored, at the time {@code seconds}. */
+    record Contents(
+            long seconds,
+            long visits,
+            Map<String, String> tokens,
+            List<String> configurations,
+            String secret,
+            String certificate,
+            List<String> arguments) {}
+
+    private interface Check {
+        void of(Node node) throws Exception;
+    }
+
+    private static byte[] recorded(String name) throws IOException {
+        try (InputStream in = FormatsIT.class.getResourceAsStream("/recorded/" + name)) {
+            assertNotNull(in, "record " + name);
+            return in.readAllBytes();
+        }
+    }
+
+    private static Contents released() throws IOException {
+        return JsonMapper.shared().readValue(recorded("contents-" + RELEASED + ".json"), Contents.class);
+    }
 
     static IntStream versions() {
-        return IntStream.rangeClosed(VersionRange.OF_BUILD.min(), VersionRange.OF_BUILD.max());
+        return IntStream.rangeClosed(RELEASED + 1, VersionRange.OF_BUILD.max());
     }
 
     private void unpack(int version) throws IOException {
-        InputStream recorded = getClass().getResourceAsStream("/recorded/data-" + version + ".zip");
-        assertNotNull(recorded, "record a data directory");
-        try (ZipInputStream zip = new ZipInputStream(recorded)) {
+        byte[] archive = recorded("data-" + version + ".zip");
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = data.resolve(entry.getName());
                 Files.createDirectories(Objects.requireNonNull(file.getParent()));
                 Files.copy(zip, file);
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
             }
         }
         Files.writeString(data.resolve("lock"), "1\n");
     }
 
-    private Daemon daemon(Daemon.Starter starter) throws Exception {
-        Map<String, List<String>> options =
-                Map.of(
-                        "--data-dir", List.of(data.toString()),
-                        "--slab-size", List.of("8m"),
-                        "--edge-listen", List.of("127.0.0.1:0"),
-                        "--raft-listen", List.of("127.0.0.1:0"));
-        return new Daemon(TestSettings.read(options, Map.of()), starter, Clock.systemUTC());
+    private Daemon daemon(Daemon.Starter starter, List<String> arguments) throws Exception {
+        List<String> options = new ArrayList<>(arguments);
+        options.addAll(List.of("--data-dir", data.toString(), "--slab-size=8m", "--drain-delay=0s"));
+        options.addAll(List.of("--edge-listen=127.0.0.1:0", "--raft-listen=127.0.0.1:0"));
+        Settings settings = Settings.read(Options.parse(options, Map.of()));
+        return new Daemon(settings, starter, Clock.systemUTC());
     }
 
+    /** The released version has a test of its own. */
     @ParameterizedTest
     @MethodSource("versions")
-    void servesDataFromEverySupportedVersion(int version) throws Exception {
+    void servesDataFromEveryLaterVersion(int version) throws Exception {
         unpack(version);
+        run(List.of(), this::assertBasicContents);
+    }
+
+    @Test
+    void findsEverythingInTheReleasesDataDirectory() throws Exception {
+        Contents contents = released();
+        unpack(RELEASED);
+        // A running node overwrites the rows that are a multiple of seven days old.
+        assertMetricsHistory(new MetricsHistory(data.resolve("metrics-history"), 1), contents);
+        run(
+                contents.arguments(),
+                node -> {
+                    assertBasicContents(node);
+                    assertSharedState(node, contents);
+                    long end = contents.seconds() + 30;
+                    SiteHistory sites = node.metrics.sites();
+                    // For the same reason, a row of one period may be gone.
+                    assertThat(Stream.of(SiteHistory.Period.values()))
+                            .map(period -> sites.total("*", period, end).counts().requests())
+                            .contains(contents.visits());
+                });
+    }
+
+    @Test
+    void findsEverythingInTheReleasesBackup() throws Exception {
+        Contents contents = released();
+        Path backup = Files.write(folder.resolve("backup.snap"), recorded("backup-" + RELEASED + ".snap"));
+        ClusterRecovery.restore(backup, data.resolve("raft"), 1);
+        AtomicFiles.writeSecret(data.resolve("secret"), contents.secret().getBytes(UTF_8));
+
+        run(List.of(), node -> assertSharedState(node, contents));
+    }
+
+    private void assertBasicContents(Node node) throws Exception {
+        ClusterStore store = new ClusterStore(node.raft);
+        assertEquals(new Content.Value(ByteString.utf8("one")), store.read("in-snapshot"));
+        assertEquals(new Content.Value(ByteString.utf8("two")), store.read("in-log"));
+        assertThat(node.clusterConfig.current().text()).contains("recorded/**");
+        assertEquals("uploaded", get(node, "/cache/upload", Files.readString(data.resolve("token")).strip()));
+    }
+
+    /** Checks what both a data directory and a backup contain. */
+    private static void assertSharedState(Node node, Contents contents) throws Exception {
+        assertEquals("one", ClusterStore.text(new ClusterStore(node.raft).read("in-snapshot")));
+        assertThat(node.clusterConfig.history().reversed())
+                .map(ClusterConfig.Version::text)
+                .containsExactlyElementsOf(contents.configurations());
+        Await.until(() -> !node.edge.routes().sites().hosts().isEmpty(), () -> "no sites");
+        assertThat(node.edge.routes().sites().hosts()).containsExactlyInAnyOrder("*", HOST);
+        for (boolean prefersHttp : List.of(true, false)) {
+            Await.until(
+                    () -> URI.create(node.edge.homePage(HOST, prefersHttp)).getPort() != node.edge.address().getPort(),
+                    () -> "the sites are not open");
+        }
+        for (Map.Entry<String, String> token : contents.tokens().entrySet()) {
+            assertThat(get(node, "/admin/session", token.getValue()))
+                    .contains("\"scope\":\"" + token.getKey() + "\"");
+        }
+        assertThat(visit(node, contents.certificate())).startsWith("HTTP/1.1 30");
+    }
+
+    private static String get(Node node, String path, String token) throws IOException {
+        URI url = URI.create("http://127.0.0.1:" + node.edge.address().getPort() + path);
+        URLConnection connection = url.toURL().openConnection();
+        connection.setRequestProperty("Authorization", "Bearer " + token);
+        try (InputStream body = connection.getInputStream()) {
+            return new String(body.readAllBytes(), UTF_8);
+        }
+    }
+
+    /** Returns the status line that a visitor gets who trusts only the recorded certificate. */
+    private static String visit(Node node, String pem) throws Exception {
+        byte[] chain = pem.substring(pem.indexOf("-----BEGIN CERTIFICATE")).getBytes(UTF_8);
+        var leaf =
+                (X509Certificate)
+                        CertificateFactory.getInstance("X.509")
+                                .generateCertificate(new ByteArrayInputStream(chain));
+        SSLContext trusting =
+                Certificates.clientContext(Certificates.trusting(List.of(leaf)).getTrustManagers());
+        int port = URI.create(node.edge.homePage(HOST, /* prefersHttp= */ false)).getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+                Socket tls = trusting.getSocketFactory().createSocket(socket, HOST, port, true)) {
+            String request = "GET /recorded/a HTTP/1.1\r\nHost: " + HOST + "\r\n\r\n";
+            tls.getOutputStream().write(request.getBytes(UTF_8));
+            return new BufferedReader(new InputStreamReader(tls.getInputStream(), UTF_8)).readLine();
+        }
+    }
+
+    private static void assertMetricsHistory(MetricsHistory history, Contents contents)
+            throws Exception {
+        long end = (contents.seconds() + 600) * 1_000;
+        JsonNode json = JsonMapper.shared().readTree(history.json(Query.of("/"), end));
+        assertEquals("outcomes.hit", json.at("/columns/0").asString());
+        long hits =
+                json.at("/nodes/0/points").valueStream().mapToLong(row -> row.get(1).asLong()).sum();
+        assertEquals(contents.visits() - 1, hits);
+    }
+
+    private void run(List<String> arguments, Check check) throws Exception {
         CompletableFuture<Node> started = new CompletableFuture<>();
         Daemon daemon =
                 daemon((settings, config, certificates, directory, onFailure) -> {
                     started.complete(
                             Node.start(settings, config, certificates, directory, onFailure));
                     return started.join();
-                });
+                }, arguments);
         FutureTask<Boolean> daemonTask =
                 new FutureTask<>(() -> {
                     daemon.run();
@@ -118,16 +266,7 @@ final class FormatsIT {
             assertTrue(daemon.hasStarted());
             Node node = started.join();
             Await.until(() -> node.cluster.isLeased(node.cluster.appliedIndex()), () -> "no lease");
-            ClusterStore store = new ClusterStore(node.raft);
-            assertEquals(new Content.Value(ByteString.utf8("one")), store.read("in-snapshot"));
-            assertEquals(new Content.Value(ByteString.utf8("two")), store.read("in-log"));
-            assertThat(node.clusterConfig.current().text()).contains("recorded/**");
-            URI upload =
-                    URI.create(
-                            "http://127.0.0.1:" + node.edge.address().getPort() + "/cache/upload");
-            try (InputStream body = upload.toURL().openStream()) {
-                assertEquals("uploaded", new String(body.readAllBytes(), UTF_8));
-            }
+            check.of(node);
         } finally {
             daemon.requestStop();
             daemonTask.get();
@@ -213,7 +352,7 @@ final class FormatsIT {
 
     private void assertRejected(String message) throws Exception {
         Map<Path, String> before = contents();
-        Daemon daemon = daemon(Node::start);
+        Daemon daemon = daemon(Node::start, List.of());
         daemon.requestStop();
         StartException e = assertThrows(StartException.class, daemon::run, message);
         assertThat(String.valueOf(e.getMessage())).as(e.getMessage()).contains(message);
