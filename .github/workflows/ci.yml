@@ -27,6 +27,9 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The upgrade test builds the commit of the latest release.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

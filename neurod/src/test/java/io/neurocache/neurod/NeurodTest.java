@@ -142,7 +142,7 @@ final class NeurodTest {
                 "localhost:8088|listen http 127.0.0.1:8089",
                 "[::1]:3000 --listen 80|listen http 0.0.0.0:80",
                 "a.example=3000 --listen 8443|listen https 0.0.0.0:8443",
-                "example.org=3000 --acme me@example.org|certificate: from"
+                "example.org=3000 --acme me@shop.test|certificate: from"
                         + " acme-v02.api.letsencrypt.org",
                 "a.example=3000 *.b.example=unix:/run/b.sock|listen https 0.0.0.0:443"
             })

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.process;
 
+import java.nio.file.Files;
+import io.neurocache.testing.Subprocess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -78,6 +80,37 @@ class ClusterConfigSlowIT {
             assertEquals(file(green), text(again, "/admin/config?version=2"));
             assertEquals(file(blue), text(again, "/admin/config?version=1"));
             fixesWhatAnotherNodeHasSeen(cluster, cluster.node(1), cluster.node(2));
+        }
+    }
+
+    @Test
+    void aNodeWithAnOlderCopyWaitsForTheCurrentConfiguration() throws Exception {
+        try (FakeOrigin blue = origin("blue");
+                FakeOrigin green = origin("green");
+                NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
+            apply(cluster.node(0), file(blue), 0, 200);
+            cluster.node(0).stop();
+            Path data = folder.resolve("node-1");
+            Path copy = folder.resolve("copy");
+            List<String> command = List.of("cp", "-a", data.toString(), copy.toString());
+            assertEquals(0, Subprocess.builder(command).start().waitFor());
+            cluster.restart(0).awaitReady();
+            cluster.awaitLeader();
+            apply(cluster.node(0), file(green), 1, 200);
+            for (int i = 0; i < 3; i++) {
+                cluster.node(i).kill();
+            }
+            Files.move(data, folder.resolve("newer"));
+            Files.move(copy, data);
+
+            NeurodProcess restored = cluster.restart(0);
+            restored.awaitReady();
+            assertEquals(503, restored.get("/page").statusCode());
+
+            cluster.restart(1);
+            cluster.restart(2);
+            restored.await(() -> NeurodCluster.isHealthy(restored), "the sites are open");
+            assertEquals("green", page(restored, "/page"));
         }
     }
 

@@ -108,9 +108,12 @@ final class CertificateManagerTest {
     void aReloadOfAFollowerMakesTheLeaderTryAgain() throws Exception {
         SharedSecret secret = SharedSecret.of(List.of(OLD));
         try (var leader = new CertificateManager(cluster, directory, Clock.systemUTC());
-                var follower = new CertificateManager(cluster, directory, Clock.systemUTC())) {
-            leader.use(unreachable, secret);
-            follower.use(unreachable, secret);
+                var follower = new CertificateManager(cluster, directory, Clock.systemUTC());
+ var authority = new FakeAuthority(HOST, days(0, 90))) {
+ authority.fail("/new", 403, "", Integer.MAX_VALUE);
+ Acme acme = read(authority.directory(), "");
+ leader.use(acme, secret);
+            follower.use(acme, secret);
             assertFalse(follower.check());
             cluster.role = "leader";
             assertTrue(leader.check());
@@ -417,16 +420,15 @@ final class CertificateManagerTest {
     void theLeaderSealsTheAccountAgainWithoutAnOrder() throws Exception {
         try (var authority = new FakeAuthority(HOST, days(0, 90))) {
             assertEquals("", lead(authority, 0));
-            unreachable = read(authority.directory(), "");
-        }
         store.setSecret(SharedSecret.of(List.of(NEW)));
         assertTrue(store.read("account").isUnreadable());
 
         try (var manager = new CertificateManager(cluster, directory, Clock.fixed(day(1), ZoneOffset.UTC))) {
-            manager.use(unreachable, SharedSecret.of(List.of(NEW, OLD)));
+            manager.use(read(authority.directory(), ""), SharedSecret.of(List.of(NEW, OLD)));
             assertFalse(manager.check());
             assertFalse(store.read("account").isUnreadable());
         }
+}
     }
 
     @Test
