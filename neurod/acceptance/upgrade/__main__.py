@@ -16,6 +16,7 @@ from pathlib import Path
 from launcher import NEUROD, ROOT, Failure, Node, form_cluster
 from release import Origin, neuroctl
 
+HOST = "shop.example"
 PAGES = 50
 PAUSE_SECONDS = 0.02
 
@@ -68,10 +69,14 @@ class Visitors:
         self.thread.join()
 
 
-def page(node: Node, path: str, token: str | None = None) -> tuple[int, str]:
+def page(node: Node, path: str) -> tuple[int, str]:
+    return get(node, path, {"Host": HOST})
+
+
+def get(node: Node, path: str, headers: dict[str, str]) -> tuple[int, str]:
     connection = http.client.HTTPConnection(node.address, node.api_port, timeout=30)
     try:
-        connection.request("GET", path, headers={"Authorization": f"Bearer {token}"} if token else {})
+        connection.request("GET", path, headers=headers)
         response = connection.getresponse()
         return response.status, response.read().decode()
     finally:
@@ -79,7 +84,7 @@ def page(node: Node, path: str, token: str | None = None) -> tuple[int, str]:
 
 
 def await_member(node: Node) -> None:
-    node.wait_until(lambda: node.is_ready() and '"raft":"ok"' in page(node, "/health")[1])
+    node.wait_until(lambda: node.is_ready() and '"raft":"ok"' in get(node, "/health", {})[1])
 
 
 def control(checkout: Path, node: Node, *arguments: object) -> str:
@@ -88,13 +93,17 @@ def control(checkout: Path, node: Node, *arguments: object) -> str:
 
 def change_all(nodes: list[Node], checkout: Path, asked: Node, origin: Origin) -> None:
     """Changes the configuration and a page through one node, and checks that every node follows."""
-    origin.edition += 1
-    moved = f'{{ path: /edition, respond: "200 {origin.edition}" }}'
-    text = f'listen: []\nsites:\n  "*": {{ origin: {origin.server_port}, preset: generic, routes: [{moved}] }}\n'
-    control(checkout, asked, "config", "apply", asked.write("shared.yaml", text), "--yes")
-    control(checkout, asked, "cache", "purge", "/news")
+    edition = origin.edition + 1
+    route = {"path": "/edition", "respond": f"200 {edition}"}
+    site = {"origin": f"127.0.0.1:{origin.server_port}", "http": "serve", "preset": "generic", "routes": [route]}
+    file = asked.write("shared.yaml", {"listen": [], "sites": {HOST: site}})
+    control(checkout, asked, "config", "apply", file, "--yes")
     for node in nodes:
-        expect(page(node, "/edition")[1].strip(), str(origin.edition), f"the configuration of {node.api_url}")
+        expect(page(node, "/edition")[1].strip(), str(edition), f"the configuration of {node.api_url}")
+        expect(page(node, "/news"), (200, f"/news {origin.edition}"), f"the page of {node.api_url} before the purge")
+    origin.edition = edition
+    control(checkout, asked, "cache", "purge", f"http://{HOST}/news")
+    for node in nodes:
         expect(page(node, "/news"), (200, f"/news {origin.edition}"), f"the purged page of {node.api_url}")
 
 
@@ -120,7 +129,8 @@ def upgrade(nodes: list[Node], release: Path, origin: Origin) -> None:
     expect(control(ROOT, nodes[1], "get", "kept").strip(), "value", "the stored key")
     for node in nodes:
         expect(page(node, "/kept"), (200, "/kept 1"), f"the cached page of {node.api_url}")
-        expect(page(node, "/admin/session", token)[0], 200, f"the token's answer from {node.api_url}")
+        session = get(node, "/admin/session", {"Authorization": f"Bearer {token}"})
+        expect(session[0], 200, f"the answer to the token from {node.api_url}")
         expect([line for line in node.output().splitlines() if " ERROR " in line], [], f"the log of {node.api_url}")
     print(f"three nodes were upgraded, and none of {visitors.count} requests failed")
 
