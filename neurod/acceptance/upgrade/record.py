@@ -34,7 +34,7 @@ def run(*command: object) -> None:
 
 
 def authority(folder: Path, port: int) -> Program:
-    """Returns a Pebble that validates nothing and issues certificates for a century. Its certificate is in trust.p12."""
+    """Returns a Pebble that validates nothing and issues certificates for a century. The file trust.p12 trusts it."""
     cert, key = folder / "cert.pem", folder / "key.pem"
     run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key,
         "-out", cert, "-subj", "/CN=pebble", "-addext", "subjectAltName=IP:127.0.0.1")
@@ -57,7 +57,8 @@ def configure(node: Node, checkout: Path, origin: str, directory: str) -> None:
     both = local.replace("sites:\n", "sites:\n" + site, 1)
     both = both.replace("listen:\n", 'listen:\n  - https: "127.0.0.1:0"\n', 1)
     acme = f'acme: {{ email: "ops@{HOST}", directory: "{directory}" }}\n'
-    neuroctl(checkout, node, "config", "apply", node.write("new.yaml", both + acme), "--yes", tolerated="restart the node")
+    neuroctl(checkout, node, "config", "apply", node.write("new.yaml", both + acme), "--yes",
+             tolerated="restart the node")
     node.restart()
     node.wait_until((node.home / f"data/tls/acme/{HOST}.pem").exists)
     # Without the setting, a node that opens the data later does not look for the authority.

@@ -1,27 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.base.AtomicFiles;
-import io.neurocache.base.x509.Certificates;
-import io.neurocache.cluster.recovery.ClusterRecovery;
-import io.neurocache.neurod.cluster.ClusterConfig;
-import io.neurocache.neurod.common.config.Options;
-import io.neurocache.neurod.common.config.Settings;
-import io.neurocache.neurod.common.http.Query;
-import io.neurocache.neurod.monitoring.metrics.MetricsHistory;
-import io.neurocache.neurod.monitoring.metrics.SiteHistory;
-import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.URLConnection;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import javax.net.ssl.SSLContext;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,25 +7,44 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Crc32c;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.edge.testing.Await;
+import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterStore;
+import io.neurocache.neurod.common.config.Options;
+import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.StartException;
+import io.neurocache.neurod.common.http.Query;
+import io.neurocache.neurod.monitoring.metrics.MetricsHistory;
+import io.neurocache.neurod.monitoring.metrics.SiteHistory;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.VersionRange;
 import io.neurocache.testing.TestTimeouts;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +62,7 @@ import java.util.zip.CheckedOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,6 +70,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Starts nodes on recorded data directories, one for each cluster version. Each has a key in its
@@ -115,7 +115,8 @@ final class FormatsIT {
     }
 
     private static Contents released() throws IOException {
-        return JsonMapper.shared().readValue(recorded("contents-" + RELEASED + ".json"), Contents.class);
+        return JsonMapper.shared()
+                .readValue(recorded("contents-" + RELEASED + ".json"), Contents.class);
     }
 
     static IntStream versions() {
@@ -137,7 +138,8 @@ final class FormatsIT {
 
     private Daemon daemon(Daemon.Starter starter, List<String> arguments) throws Exception {
         List<String> options = new ArrayList<>(arguments);
-        options.addAll(List.of("--data-dir", data.toString(), "--slab-size=8m", "--drain-delay=0s"));
+        options.addAll(
+                List.of("--data-dir", data.toString(), "--slab-size=8m", "--drain-delay=0s"));
         options.addAll(List.of("--edge-listen=127.0.0.1:0", "--raft-listen=127.0.0.1:0"));
         Settings settings = Settings.read(Options.parse(options, Map.of()));
         return new Daemon(settings, starter, Clock.systemUTC());
@@ -174,7 +176,9 @@ final class FormatsIT {
     @Test
     void findsEverythingInTheReleasesBackup() throws Exception {
         Contents contents = released();
-        Path backup = Files.write(folder.resolve("backup.snap"), recorded("backup-" + RELEASED + ".snap"));
+        Path backup =
+                Files.write(
+                        folder.resolve("backup.snap"), recorded("backup-" + RELEASED + ".snap"));
         ClusterRecovery.restore(backup, data.resolve("raft"), 1);
         AtomicFiles.writeSecret(data.resolve("secret"), contents.secret().getBytes(UTF_8));
 
@@ -186,7 +190,9 @@ final class FormatsIT {
         assertEquals(new Content.Value(ByteString.utf8("one")), store.read("in-snapshot"));
         assertEquals(new Content.Value(ByteString.utf8("two")), store.read("in-log"));
         assertThat(node.clusterConfig.current().text()).contains("recorded/**");
-        assertEquals("uploaded", get(node, "/cache/upload", Files.readString(data.resolve("token")).strip()));
+        assertEquals(
+                "uploaded",
+                get(node, "/cache/upload", Files.readString(data.resolve("token")).strip()));
     }
 
     /** Checks what both a data directory and a backup contain. */
@@ -199,7 +205,9 @@ final class FormatsIT {
         assertThat(node.edge.routes().sites().hosts()).containsExactlyInAnyOrder("*", HOST);
         for (boolean prefersHttp : List.of(true, false)) {
             Await.until(
-                    () -> URI.create(node.edge.homePage(HOST, prefersHttp)).getPort() != node.edge.address().getPort(),
+                    () ->
+                            URI.create(node.edge.homePage(HOST, prefersHttp)).getPort()
+                                    != node.edge.address().getPort(),
                     () -> "the sites are not open");
         }
         for (Map.Entry<String, String> token : contents.tokens().entrySet()) {
@@ -232,7 +240,8 @@ final class FormatsIT {
                 Socket tls = trusting.getSocketFactory().createSocket(socket, HOST, port, true)) {
             String request = "GET /recorded/a HTTP/1.1\r\nHost: " + HOST + "\r\n\r\n";
             tls.getOutputStream().write(request.getBytes(UTF_8));
-            return new BufferedReader(new InputStreamReader(tls.getInputStream(), UTF_8)).readLine();
+            return new BufferedReader(new InputStreamReader(tls.getInputStream(), UTF_8))
+                    .readLine();
         }
     }
 
@@ -242,18 +251,24 @@ final class FormatsIT {
         JsonNode json = JsonMapper.shared().readTree(history.json(Query.of("/"), end));
         assertEquals("outcomes.hit", json.at("/columns/0").asString());
         long hits =
-                json.at("/nodes/0/points").valueStream().mapToLong(row -> row.get(1).asLong()).sum();
+                json.at("/nodes/0/points")
+                        .valueStream()
+                        .mapToLong(row -> row.get(1).asLong())
+                        .sum();
         assertEquals(contents.visits() - 1, hits);
     }
 
     private void run(List<String> arguments, Check check) throws Exception {
         CompletableFuture<Node> started = new CompletableFuture<>();
         Daemon daemon =
-                daemon((settings, config, certificates, directory, onFailure) -> {
-                    started.complete(
-                            Node.start(settings, config, certificates, directory, onFailure));
-                    return started.join();
-                }, arguments);
+                daemon(
+                        (settings, config, certificates, directory, onFailure) -> {
+                            started.complete(
+                                    Node.start(
+                                            settings, config, certificates, directory, onFailure));
+                            return started.join();
+                        },
+                        arguments);
         FutureTask<Boolean> daemonTask =
                 new FutureTask<>(() -> {
                     daemon.run();

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.cluster;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import java.util.Optional;
 
 /**
  * Notifies the daemon when a Raft log entry changes the cluster's configuration or certificates,

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.process;
 
-import java.nio.file.Files;
-import io.neurocache.testing.Subprocess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -15,7 +13,9 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.raft.ByteString;
+import io.neurocache.testing.Subprocess;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -294,7 +294,9 @@ public final class RaftNode {
         return serverState.hardState().isRolledBack();
     }
 
-    /** Returns whether {@link #isRolledBack} has been true at any time since this server started. */
+    /**
+     * Returns whether {@link #isRolledBack} has been true at any time since this server started.
+     */
     public boolean wasRolledBack() {
         return rollbacks.wasRolledBack();
     }

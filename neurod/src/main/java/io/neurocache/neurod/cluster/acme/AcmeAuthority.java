@@ -1,15 +1,5 @@
 package io.neurocache.neurod.cluster.acme;
 
-import java.net.URL;
-import java.net.HttpURLConnection;
-import java.net.http.HttpRequest;
-import java.util.Objects;
-import java.util.function.Consumer;
-import org.shredzone.acme4j.AcmeJsonResource;
-import org.shredzone.acme4j.connector.DefaultConnection;
-import org.shredzone.acme4j.connector.HttpConnector;
-import org.shredzone.acme4j.exception.AcmeProtocolException;
-import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Listener.Scheme;
@@ -17,8 +7,11 @@ import io.neurocache.edge.model.tls.AcmeCertificates;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.neurod.common.config.Acme;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URL;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -26,11 +19,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.AcmeJsonResource;
 import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Order;
@@ -45,9 +41,13 @@ import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 import org.shredzone.acme4j.challenge.TokenChallenge;
 import org.shredzone.acme4j.connector.Connection;
+import org.shredzone.acme4j.connector.DefaultConnection;
+import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeProtocolException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.shredzone.acme4j.toolbox.JSONBuilder;
@@ -197,7 +197,11 @@ final class AcmeAuthority implements AutoCloseable {
      * @throws IOException if the challenge response cannot be published to the cluster or to DNS
      */
     ServerCertificate order(
-            String host, int attempt, @Nullable X509Certificate replaced, Publisher publisher, Progress progress)
+            String host,
+            int attempt,
+            @Nullable X509Certificate replaced,
+            Publisher publisher,
+            Progress progress)
             throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
         Login login = login();
         OrderBuilder builder = login.newOrder().domain(host);
@@ -212,7 +216,8 @@ final class AcmeAuthority implements AutoCloseable {
                 authorize(authorization, challengeType(acme, host, attempt), publisher);
             }
         }
-        lastReply = Reply.NONE; // What the CA asked for an authorization says nothing about the order.
+        lastReply =
+                Reply.NONE; // What the CA asked for an authorization says nothing about the order.
         await(order, Status.PENDING, MAX_VALIDATION_PAUSE);
         KeyPair keys = AcmeCertificates.newKeys();
         progress.validated(URI.create(order.getLocation().toString()), keys);

@@ -1,11 +1,5 @@
 package io.neurocache.neurod.cluster.acme;
 
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.neurocache.neurod.cluster.acme.OrderQueue.Entry;
-import io.neurocache.neurod.cluster.acme.OrderQueue.Attempt;
-import io.neurocache.neurod.cluster.acme.AcmeAuthority.LostOrderException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
@@ -16,6 +10,9 @@ import io.neurocache.edge.model.tls.AcmeCertificates;
 import io.neurocache.edge.model.tls.ChallengeSource;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
+import io.neurocache.neurod.cluster.acme.AcmeAuthority.LostOrderException;
+import io.neurocache.neurod.cluster.acme.OrderQueue.Attempt;
+import io.neurocache.neurod.cluster.acme.OrderQueue.Entry;
 import io.neurocache.neurod.cluster.acme.SealedStore.Stored;
 import io.neurocache.neurod.common.config.Acme;
 import io.neurocache.raft.auth.SharedSecret;
@@ -31,8 +28,10 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +40,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
@@ -51,10 +51,10 @@ import org.slf4j.event.Level;
 
 /**
  * Obtains and renews the certificates of public hosts through ACME. Every few seconds, the leader
- * asks the {@link OrderQueue} which certificates are due and orders them from the certificate authority (CA), one at a
- * time. The daemon on each node then {@linkplain #copy copies} the new certificates from the
- * replicated store to {@linkplain Acme#file files} and loads them. A failed order is logged and
- * retried later, while the old certificate stays in use.
+ * asks the {@link OrderQueue} which certificates are due and orders them from the certificate
+ * authority (CA), one at a time. The daemon on each node then {@linkplain #copy copies} the new
+ * certificates from the replicated store to {@linkplain Acme#file files} and loads them. A failed
+ * order is logged and retried later, while the old certificate stays in use.
  *
  * <p>The checks run on a dedicated worker thread, which exists only while there are hosts to
  * manage.
@@ -574,7 +574,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                         host,
                         now.plusSeconds(Math.clamp(seconds, MIN_CHECK_SECONDS, MAX_CHECK_SECONDS)));
             }
-            Instant next = current.queue().reschedule(entry, window.get().start(), window.get().end());
+            Instant next =
+                    current.queue().reschedule(entry, window.get().start(), window.get().end());
             if (next != null) {
                 LOG.info(
                         "{}: rescheduled the renewal for {}, as suggested by the certificate"

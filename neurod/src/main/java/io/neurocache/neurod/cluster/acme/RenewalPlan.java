@@ -29,12 +29,18 @@ record RenewalPlan(Instant next, int failures, String directory) {
     private static final NavigableMap<Duration, Duration> RETRY_DELAYS =
             new TreeMap<>(
                     Map.of(
-                            Duration.ZERO, Duration.ofMinutes(1),
-                            Duration.ofSeconds(30), Duration.ofMinutes(4),
-                            Duration.ofMinutes(4), Duration.ofMinutes(10),
-                            Duration.ofMinutes(14), Duration.ofMinutes(25),
-                            Duration.ofHours(6), Duration.ofHours(1),
-                            Duration.ofDays(1), Duration.ofHours(6)));
+                            Duration.ZERO,
+                            Duration.ofMinutes(1),
+                            Duration.ofSeconds(30),
+                            Duration.ofMinutes(4),
+                            Duration.ofMinutes(4),
+                            Duration.ofMinutes(10),
+                            Duration.ofMinutes(14),
+                            Duration.ofMinutes(25),
+                            Duration.ofHours(6),
+                            Duration.ofHours(1),
+                            Duration.ofDays(1),
+                            Duration.ofHours(6)));
 
     /**
      * The maximum fraction by which a delay is randomly extended, so that the retries for different
@@ -77,7 +83,8 @@ record RenewalPlan(Instant next, int failures, String directory) {
      *
      * @param since when the current series of attempts began
      */
-    RenewalPlan startOrder(Instant now, Instant since, String currentDirectory, RandomGenerator random) {
+    RenewalPlan startOrder(
+            Instant now, Instant since, String currentDirectory, RandomGenerator random) {
         int count = directory.equals(currentDirectory) ? failures + 1 : 1;
         Duration failing = Duration.between(since, now).abs();
         Duration delay = Objects.requireNonNull(RETRY_DELAYS.floorEntry(failing)).getValue();

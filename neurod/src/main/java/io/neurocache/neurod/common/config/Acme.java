@@ -1,21 +1,21 @@
 package io.neurocache.neurod.common.config;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import io.neurocache.edge.http.address.HostMap;
-import io.neurocache.edge.http.address.HostPort;
-import io.neurocache.edge.model.config.Listener;
-import java.net.URI;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,7 +115,13 @@ public record Acme(
         Site site = Objects.requireNonNull(sites.get(host));
         List<Object> parts =
                 new ArrayList<>(
-                        List.of(email, directory, dnsDelay, listeners, site.hosts(), site.servesHttp()));
+                        List.of(
+                                email,
+                                directory,
+                                dnsDelay,
+                                listeners,
+                                site.hosts(),
+                                site.servesHttp()));
         parts.add(authorities + " " + dns);
         if (dns instanceof Rfc2136 server) {
             parts.add(List.of(server.keyName, server.algorithm, server.secret, server.alias));

@@ -1,14 +1,11 @@
 package io.neurocache.neurod.common.config;
 
-import io.neurocache.edge.model.config.Site;
-import io.neurocache.edge.model.config.Flaw;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Optional;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Flaw;
 import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
 import java.net.URI;
@@ -16,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,5 @@
 package io.neurocache.neurod.cluster.acme;
 
-import java.util.Objects;
-import io.neurocache.neurod.common.config.OriginsFile;
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.neurod.common.config.Acme;
+import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.testing.TestTimeouts;
 import java.net.URI;
@@ -20,9 +18,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,10 +109,10 @@ final class CertificateManagerTest {
         SharedSecret secret = SharedSecret.of(List.of(OLD));
         try (var leader = new CertificateManager(cluster, directory, Clock.systemUTC());
                 var follower = new CertificateManager(cluster, directory, Clock.systemUTC());
- var authority = new FakeAuthority(HOST, days(0, 90))) {
- authority.fail("/new", 403, "", Integer.MAX_VALUE);
- Acme acme = read(authority.directory(), "");
- leader.use(acme, secret);
+                var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.fail("/new", 403, "", Integer.MAX_VALUE);
+            Acme acme = read(authority.directory(), "");
+            leader.use(acme, secret);
             follower.use(acme, secret);
             assertFalse(follower.check());
             cluster.role = "leader";
@@ -420,15 +420,17 @@ final class CertificateManagerTest {
     void theLeaderSealsTheAccountAgainWithoutAnOrder() throws Exception {
         try (var authority = new FakeAuthority(HOST, days(0, 90))) {
             assertEquals("", lead(authority, 0));
-        store.setSecret(SharedSecret.of(List.of(NEW)));
-        assertTrue(store.read("account").isUnreadable());
+            store.setSecret(SharedSecret.of(List.of(NEW)));
+            assertTrue(store.read("account").isUnreadable());
 
-        try (var manager = new CertificateManager(cluster, directory, Clock.fixed(day(1), ZoneOffset.UTC))) {
-            manager.use(read(authority.directory(), ""), SharedSecret.of(List.of(NEW, OLD)));
-            assertFalse(manager.check());
-            assertFalse(store.read("account").isUnreadable());
+            try (var manager =
+                    new CertificateManager(
+                            cluster, directory, Clock.fixed(day(1), ZoneOffset.UTC))) {
+                manager.use(read(authority.directory(), ""), SharedSecret.of(List.of(NEW, OLD)));
+                assertFalse(manager.check());
+                assertFalse(store.read("account").isUnreadable());
+            }
         }
-}
     }
 
     @Test

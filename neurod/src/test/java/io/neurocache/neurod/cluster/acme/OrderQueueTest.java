@@ -111,7 +111,10 @@ final class OrderQueueTest {
     void aChangeMakesOnlyItsOwnSitesDue(String old, String changed, String due) throws Exception {
         assertThat(orderAll(queue(file(TWO_SITES)))).containsExactly("a.test", "b.test");
 
-        assertThat(orderAll(queue(file(TWO_SITES).replace(old, changed))).stream().sorted().collect(Collectors.joining(" ")))
+        assertThat(
+                        orderAll(queue(file(TWO_SITES).replace(old, changed))).stream()
+                                .sorted()
+                                .collect(Collectors.joining(" ")))
                 .isEqualTo(due);
     }
 

@@ -23,7 +23,11 @@ final class RetryAfterTest {
             })
     void theDelayIsBoundedAndIndependentOfThisClock(String value, Duration delay) {
         var fields =
-                Map.of("Retry-After", List.of(value), "Date", List.of("Mon, 1 Jan 2001 00:00:00 GMT"));
+                Map.of(
+                        "Retry-After",
+                        List.of(value),
+                        "Date",
+                        List.of("Mon, 1 Jan 2001 00:00:00 GMT"));
 
         assertEquals(delay, RetryAfter.delay(HttpHeaders.of(fields, (_, _) -> true)));
     }

@@ -94,7 +94,10 @@ final class AcmeReaderTest {
         Origins origins = OriginsFile.read(write("sites: { " + host + ": 1 }\nacme: " + acme));
 
         if (isRefused) {
-            assertThat(assertThrows(ConfigException.class, () -> origins.checkAgainst(Origins.NONE)))
+            assertThat(
+                            assertThrows(
+                                    ConfigException.class,
+                                    () -> origins.checkAgainst(Origins.NONE)))
                     .hasMessageContaining("origins.yaml:2:")
                     .hasMessageContaining("use your own email address");
         } else {
