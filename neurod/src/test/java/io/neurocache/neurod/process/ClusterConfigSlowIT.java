@@ -13,7 +13,9 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.raft.ByteString;
+import io.neurocache.testing.Subprocess;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +80,37 @@ class ClusterConfigSlowIT {
             assertEquals(file(green), text(again, "/admin/config?version=2"));
             assertEquals(file(blue), text(again, "/admin/config?version=1"));
             fixesWhatAnotherNodeHasSeen(cluster, cluster.node(1), cluster.node(2));
+        }
+    }
+
+    @Test
+    void aNodeWithAnOlderCopyWaitsForTheCurrentConfiguration() throws Exception {
+        try (FakeOrigin blue = origin("blue");
+                FakeOrigin green = origin("green");
+                NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
+            apply(cluster.node(0), file(blue), 0, 200);
+            cluster.node(0).stop();
+            Path data = folder.resolve("node-1");
+            Path copy = folder.resolve("copy");
+            List<String> command = List.of("cp", "-a", data.toString(), copy.toString());
+            assertEquals(0, Subprocess.builder(command).start().waitFor());
+            cluster.restart(0).awaitReady();
+            cluster.awaitLeader();
+            apply(cluster.node(0), file(green), 1, 200);
+            for (int i = 0; i < 3; i++) {
+                cluster.node(i).kill();
+            }
+            Files.move(data, folder.resolve("newer"));
+            Files.move(copy, data);
+
+            NeurodProcess restored = cluster.restart(0);
+            restored.awaitReady();
+            assertEquals(503, restored.get("/page").statusCode());
+
+            cluster.restart(1);
+            cluster.restart(2);
+            restored.await(() -> NeurodCluster.isHealthy(restored), "the sites are open");
+            assertEquals("green", page(restored, "/page"));
         }
     }
 

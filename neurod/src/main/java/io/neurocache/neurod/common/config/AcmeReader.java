@@ -5,7 +5,9 @@ import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Flaw;
 import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
 import java.net.URI;
@@ -13,9 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,16 +68,21 @@ final class AcmeReader {
             return null;
         }
         HostMap<CertificateSource.Files> certificates = new HostMap<>(sites.certificates);
-        Set<String> hosts =
-                new HostMap<>(sites.sites)
-                        .hosts().stream()
-                                .filter(host -> certificates.findNamed(host) == null)
-                                .filter(host -> Acme.canIssue(directory, host))
-                                .filter(host -> dns != null || !host.startsWith("*"))
-                                .collect(Collectors.toSet());
-        List<Listener.Scheme> schemes =
-                listeners.stream().map(Listener::scheme).distinct().sorted().toList();
-        return new Acme(email, directory, authorities, hosts, schemes, dns, delay, binding);
+        Map<String, Site> hosts = new HashMap<>(new HostMap<>(sites.sites).byHost());
+        hosts.keySet()
+                .removeIf(host ->
+                        certificates.findNamed(host) != null
+                                || !Acme.canIssue(directory, host)
+                                || (dns == null && host.startsWith("*")));
+        if (!hosts.isEmpty()) {
+            // A flaw rejects a change, but does not keep a node with this address from starting.
+            var _ = acme.name(emailKey, text -> text, text -> placeholder(directory, text));
+        }
+        return new Acme(email, directory, authorities, hosts, listeners, dns, delay, binding);
+    }
+
+    private static Optional<Flaw> placeholder(URI directory, String email) {
+        return Acme.refusal(directory, email).map(why -> new Flaw(Flaw.Type.PLACEHOLDER, why));
     }
 
     private static Acme.@Nullable Binding binding(YamlMapping acme) {
