@@ -334,7 +334,7 @@ test.describe("on a node that was started with an origin", () => {
         storageState: { cookies: [], origins: [] },
     });
 
-    test("a site with HTTPS gets listeners, which need a restart", async ({
+    test("a site with HTTPS gets public ports, and the first site stays local", async ({
         page,
         cluster,
         node,
@@ -355,14 +355,10 @@ test.describe("on a node that was started with an origin", () => {
         await button(page, "Show the change").click();
         await expect(dialog.locator("ins")).toContainText(["http: 80", "https: 443"]);
         await expect(dialog.locator("ins", { hasText: "serve" })).toHaveCount(0);
-        await expect(dialog.locator("ins", { hasText: "allow" })).toContainText("127.0.0.0/8");
-        await expect(dialog).not.toContainText("other machines can also reach");
-        await button(page, "Apply").click();
-        await expect(dialog).toContainText("restart the node to use the new listeners");
-        await capture(page, "14-needs-restart");
-        await button(page, "Close").click();
-        await expect(page.getByTestId("certificate")).toContainText("Restart the node");
-        await capture(page, "15-needs-restart-guide");
+        await expect(dialog.locator("ins", { hasText: "listen" })).toContainText("127.0.0.1:0");
+        await expect(dialog).not.toContainText("other machines can");
+        // Applying the change would open ports 80 and 443 of this machine.
+        await button(page, "Cancel").click();
     });
 });
 

@@ -17,13 +17,14 @@ import io.neurocache.edge.client.pool.PeerSockets;
 import io.neurocache.edge.handler.EdgeHandler;
 import io.neurocache.edge.handler.SiteHandler;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.WatchedEnvironment;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
@@ -35,6 +36,7 @@ import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.server.IoThreads;
+import io.neurocache.edge.server.ListenException;
 import io.neurocache.edge.server.OpenRequest;
 import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.server.limits.MemoryBudget;
@@ -46,9 +48,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -68,7 +72,15 @@ public final class Edge extends EdgeCore {
 
     private volatile @Nullable HttpServer server;
 
-    private volatile List<SiteServer> siteServers = List.of();
+    private final SiteServers siteServers = new SiteServers(this::bindForSites, System::nanoTime);
+    private volatile ChallengeSource challenges = ChallengeSource.NONE;
+
+    /** The handler that all site listeners share, so that they also share its rate limits. */
+    private volatile @Nullable EdgeHandler sitePages;
+
+    /** The sites whose listeners are meant to be open, or null before {@link #serveSites}. */
+    private volatile SiteServers.@Nullable Plan plan;
+
     private volatile @Nullable ServerCertificates certificates;
 
     /**
@@ -185,92 +197,127 @@ public final class Edge extends EdgeCore {
                 System::nanoTime);
     }
 
+    /** What {@link #serveSites} does if a listener cannot be opened. */
+    public enum OnListenFailure {
+        /** Applies the rest of the change. */
+        APPLY_REST,
+        /** Rejects the change if it leaves a site that is being served without any open port. */
+        KEEP_SITES_REACHABLE
+    }
+
     /**
-     * Binds the sites' public listeners. These listeners pass every path to the sites, so the
-     * operator endpoints are available only at {@link #address()}. Call {@link #listen} first.
+     * Replaces the routes and the certificates, opens the listeners of the new sites, and closes
+     * all others. These listeners pass every path to the sites, so the operator endpoints are
+     * available only at {@link #address()}. Call {@link #listen} first.
      *
-     * @param challenges supplies the responses to ACME challenges
-     * @return the bound addresses, such as {@code https://0.0.0.0:443}
-     * @throws IOException if a port cannot be bound, in which case all of the listeners are closed
+     * @param challenges supplies the responses to ACME challenges on new listeners
+     * @return the listeners that could not be opened. {@link #maintainListeners} tries them again.
+     * @throws IOException if a certificate cannot be used or the change is rejected, in which case
+     *     the old routes, certificates and listeners remain in effect
      */
-    public List<String> listenForSites(
-            List<Listener> listeners, ServerCertificates certificates, ChallengeSource challenges)
+    public Map<Listener, ListenException> serveSites(
+            Routes routes,
+            ServerCertificates certificates,
+            ChallengeSource challenges,
+            OnListenFailure onFailure)
             throws IOException {
-        Check.state(siteServers.isEmpty(), "the sites already have listeners");
-        // Do not trust loopback clients here, because a TCP proxy on this host would make every
-        // client look local.
-        EdgeHandler pages =
-                handler(
-                        accessControl().withoutLoopback(),
-                        exchange -> exchange.abort("the path is not served on this port"));
-        List<SiteServer> started = new ArrayList<>();
+        this.challenges = challenges;
+        var next = new SiteServers.Plan(routes, certificates);
+        Set<Listener> wereOpen = sitePorts().bound().keySet();
+        Map<Listener, ListenException> failures;
         try {
-            // Bind the HTTPS listeners first, because the HTTP listeners need to know which port to
-            // redirect to.
-            for (Listener listener :
-                    listeners.stream()
-                            .sorted(Comparator.comparing(Listener::scheme).reversed())
-                            .toList()) {
-                boolean isHttps = listener.scheme() == Listener.Scheme.HTTPS;
-                ServerOptions options =
-                        serverOptions(listener, isHttps ? certificates : null, challenges);
-                int httpsPort =
-                        started.isEmpty() || !started.getFirst().isHttps()
-                                ? SiteHandler.HTTPS_PORT
-                                : started.getFirst().visiblePort();
-                var handler = new SiteHandler(pages, isHttps ? 0 : httpsPort, challenges);
-                started.add(new SiteServer(listener, server().startAnother(options, handler)));
+            failures = siteServers.bind(next);
+            if (onFailure == OnListenFailure.KEEP_SITES_REACHABLE) {
+                requireReachable(routes, wereOpen, failures);
             }
-        } catch (IOException | RuntimeException failed) {
-            started.forEach(each -> each.server.close());
-            throw failed;
+            servesSitesAt(next.listeners(), siteServers.ports());
+            replace(next);
+        } catch (IOException | RuntimeException e) {
+            open(Objects.requireNonNullElse(plan, new SiteServers.Plan(Routes.NONE, certificates)));
+            throw e;
         }
-        siteServers = List.copyOf(started);
-        servesSitesAt(
-                started.stream().map(SiteServer::visiblePort).toList(),
-                started.stream().filter(SiteServer::isHttps).map(SiteServer::visiblePort).toList());
-        this.certificates = certificates;
-        return started.stream().map(SiteServer::url).toList();
+        siteServers.start(next);
+        plan = next;
+        return failures;
+    }
+
+    private void requireReachable(
+            Routes next, Set<Listener> wereOpen, Map<Listener, ListenException> failures)
+            throws ListenException {
+        Set<Listener> areOpen = siteServers.ports().bound().keySet();
+        for (Map.Entry<String, Site> entry : next.sites().byHost().entrySet()) {
+            List<Listener> listeners = entry.getValue().listeners();
+            Site old = routes().sites().byHost().get(entry.getKey());
+            if (old != null
+                    && !Collections.disjoint(wereOpen, old.listeners())
+                    && !listeners.isEmpty()
+                    && Collections.disjoint(areOpen, listeners)) {
+                throw Objects.requireNonNull(failures.get(listeners.getFirst()));
+            }
+        }
+    }
+
+    /**
+     * Tries again to open the listeners that have failed, and releases the closed ones whose
+     * requests have finished. Call this method every few seconds, from the thread that calls {@link
+     * #serveSites}.
+     *
+     * @return the listeners that still cannot be opened
+     * @throws IOException if a certificate cannot be used
+     */
+    public Map<Listener, ListenException> maintainListeners() throws IOException {
+        SiteServers.Plan current = plan;
+        return current == null ? Map.of() : open(current);
+    }
+
+    private Map<Listener, ListenException> open(SiteServers.Plan wanted) throws IOException {
+        try {
+            return siteServers.bind(wanted);
+        } finally {
+            servesSitesAt(wanted.listeners(), siteServers.ports());
+            siteServers.start(wanted);
+        }
+    }
+
+    private HttpServer bindForSites(
+            Listener listener, @Nullable ServerCertificates tls, List<HttpServer> overlapping)
+            throws IOException {
+        EdgeHandler pages = sitePages;
+        if (pages == null) {
+            // Do not trust loopback clients here, because a TCP proxy on this host would make every
+            // client look local.
+            pages =
+                    handler(
+                            accessControl().withoutLoopback(),
+                            exchange -> exchange.abort("the path is not served on this port"));
+            sitePages = pages;
+        }
+        var handler = new SiteHandler(pages, listener, this::sitePorts, challenges);
+        return server().bindAnother(serverOptions(listener, tls, challenges), handler, overlapping);
+    }
+
+    /** Returns the sites' open addresses, such as {@code https://0.0.0.0:443}, with HTTPS first. */
+    public List<String> siteAddresses() {
+        return siteServers.urls();
     }
 
     /**
      * Returns the URL at which visitors reach a host's home page, which is also the page's cache
      * key.
      *
-     * @param prefersHttp whether to choose HTTP if the node listens for both HTTP and HTTPS
+     * @param prefersHttp whether to choose HTTP if the site has listeners for both HTTP and HTTPS
      */
     public String homePage(String host, boolean prefersHttp) {
-        List<SiteServer> servers = siteServers;
-        if (servers.isEmpty()) {
-            // Without site listeners, the node's own port serves the sites.
-            return homePage("http", host, address().getPort());
+        List<Listener> listeners = listenersOf(host);
+        if (listeners.isEmpty()) {
+            return SitePorts.homePage("http", host, address().getPort());
         }
-        SiteServer chosen =
-                servers.stream()
+        Listener chosen =
+                listeners.stream()
                         .filter(each -> each.isHttps() != prefersHttp)
                         .findFirst()
-                        .orElse(servers.getFirst());
-        return homePage(chosen.isHttps() ? "https" : "http", host, chosen.visiblePort());
-    }
-
-    private static String homePage(String scheme, String host, int port) {
-        return CacheKey.canonical(CacheKey.ofPage(scheme, host + ":" + port, "/"));
-    }
-
-    /** A public listener and the running server that is bound to it. */
-    private record SiteServer(Listener listener, HttpServer server) {
-        boolean isHttps() {
-            return listener.scheme() == Listener.Scheme.HTTPS;
-        }
-
-        int visiblePort() {
-            return listener.publicPort() == 0 ? server.address().getPort() : listener.publicPort();
-        }
-
-        String url() {
-            return (isHttps() ? "https://" : "http://")
-                    + listener.address().withPort(server.address().getPort());
-        }
+                        .orElse(listeners.getFirst());
+        return sitePorts().homePage(host, chosen);
     }
 
     private HttpServer server() {
@@ -298,22 +345,24 @@ public final class Edge extends EdgeCore {
     }
 
     /**
-     * Replaces the routes for new requests and the certificates for new connections.
+     * Replaces the routes for new requests and the certificates for new connections, without
+     * opening or closing any listener.
      *
      * @throws IOException if a certificate cannot be used, in which case the old routes and
      *     certificates remain in effect
      */
     public void replace(Routes routes, ServerCertificates certificates) throws IOException {
-        sockets.origins().prepareTls(routes.tlsSettings());
-        for (SiteServer each : siteServers) {
-            if (each.isHttps()) {
-                each.server.replaceCertificates(certificates);
-            }
-        }
-        server().replaceCertificates(ServerCertificates.of(certificates.own()));
-        replaceKey(certificates.own().peerKey());
-        this.certificates = certificates;
-        activate(routes);
+        replace(new SiteServers.Plan(routes, certificates));
+    }
+
+    private void replace(SiteServers.Plan next) throws IOException {
+        ServerCertificate own = next.certificates().own();
+        sockets.origins().prepareTls(next.routes().tlsSettings());
+        siteServers.replaceCertificates(next);
+        server().replaceCertificates(ServerCertificates.of(own));
+        replaceKey(own.peerKey());
+        certificates = next.certificates();
+        activate(next.routes());
     }
 
     /** Replaces the set of peers and opens connections to them. */
@@ -414,7 +463,7 @@ public final class Edge extends EdgeCore {
     }
 
     private Stream<HttpServer> servers() {
-        return Stream.concat(Stream.of(server()), siteServers.stream().map(each -> each.server));
+        return Stream.concat(Stream.of(server()), siteServers.all().stream());
     }
 
     /**
@@ -426,10 +475,10 @@ public final class Edge extends EdgeCore {
     public boolean drain(Duration deadline) {
         endLocalCredentials();
         long endNanos = System.nanoTime() + deadline.toNanos();
-        siteServers.forEach(each -> each.server.startDraining());
+        siteServers.all().forEach(HttpServer::startDraining);
         boolean isDrained = server().drain(deadline);
-        for (SiteServer each : siteServers) {
-            isDrained &= each.server.awaitDrained(Duration.ofNanos(endNanos - System.nanoTime()));
+        for (HttpServer each : siteServers.all()) {
+            isDrained &= each.awaitDrained(Duration.ofNanos(endNanos - System.nanoTime()));
         }
         return isDrained;
     }
@@ -447,7 +496,7 @@ public final class Edge extends EdgeCore {
     @Override
     public void close() throws IOException {
         endLocalCredentials();
-        siteServers.forEach(each -> each.server.close());
+        siteServers.all().forEach(HttpServer::close);
         HttpServer running = server;
         if (running != null) {
             running.close();

@@ -55,11 +55,14 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.LocalState;
 import io.neurocache.edge.model.config.NameParser;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
@@ -92,6 +95,7 @@ import io.neurocache.slab.SlabMap;
 import io.neurocache.slab.SlabStats;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,8 +154,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final KeyRuleFile keyRules;
 
     private final Outside outside;
-    private volatile List<Integer> sitePorts = List.of();
-    private volatile List<Integer> httpsSitePorts = List.of();
+    private volatile SitePorts sitePorts = SitePorts.NONE;
+
+    /** The ports at which visitors reach the sites that have listeners. */
+    private volatile List<Integer> publicPorts = List.of();
+
+    /** Whether there is a site without listeners, or no site at all. */
+    private volatile boolean servesAtOwnPort = true;
+
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
 
@@ -422,6 +432,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // Update access control first. The node must stop trusting browsers on a host before a new
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
+        Collection<Site> sites = next.sites().values();
+        servesAtOwnPort =
+                sites.isEmpty() || sites.stream().anyMatch(site -> site.listeners().isEmpty());
         learnedCookies().configure(next);
         var local = new LocalState(traffic::series, learnedCookies());
         Routes previous =
@@ -513,19 +526,23 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     /**
-     * Returns whether a URL has the scheme and port of a listener that serves the sites. The node's
+     * Returns whether a URL has the scheme and port of a listener that serves its site. The node's
      * own port counts as HTTP, because clients do not normally trust its certificate.
      */
     private boolean hasListener(String url) {
         String host = HostMap.normalized(CacheKey.authority(url));
-        for (int port : sitePorts.isEmpty() ? ownPort : sitePorts) {
-            String scheme = httpsSitePorts.contains(port) ? "https" : "http";
-            if (url.startsWith(
-                    CacheKey.canonical(CacheKey.ofPage(scheme, host + ":" + port, "/")))) {
-                return true;
-            }
-        }
-        return false;
+        List<Listener> listeners = listenersOf(host);
+        Stream<String> homePages =
+                listeners.isEmpty()
+                        ? ownPort.stream().map(port -> SitePorts.homePage("http", host, port))
+                        : listeners.stream().map(each -> sitePorts.homePage(host, each));
+        return homePages.anyMatch(url::startsWith);
+    }
+
+    /** Returns the listeners of a host's site, or none if the node's own port serves the host. */
+    List<Listener> listenersOf(String host) {
+        Site site = routes().sites().find(host);
+        return site == null ? List.of() : site.listeners();
     }
 
     /**
@@ -592,16 +609,17 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      * enter.
      */
     public NameParser names() {
-        // If the sites have no dedicated listeners, clients connect to the nodes' own ports.
+        // If a site has no dedicated listeners, clients connect to the nodes' own ports.
         // Include every node's port, because any node may cache a page that was requested from
         // another node.
         List<Integer> ports =
-                sitePorts.isEmpty()
-                        ? Stream.concat(ownPort.stream(), upstreams.peerPorts().stream())
+                servesAtOwnPort
+                        ? Stream.of(publicPorts, ownPort, upstreams.peerPorts())
+                                .flatMap(Collection::stream)
                                 .distinct()
                                 .toList()
-                        : sitePorts;
-        return new NameParser(routes(), ports, !sitePorts.isEmpty());
+                        : publicPorts;
+        return new NameParser(routes(), ports, !servesAtOwnPort);
     }
 
     /** Sets the port of the node's own listener. */
@@ -610,11 +628,18 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules.rememberPorts(ownPort);
     }
 
-    /** Sets the public ports of the sites' listeners, and which of those ports serve HTTPS. */
-    void servesSitesAt(List<Integer> ports, List<Integer> httpsPorts) {
-        httpsSitePorts = httpsPorts;
+    /** Sets the sites' listeners and their ports. */
+    void servesSitesAt(List<Listener> listeners, SitePorts ports) {
         sitePorts = ports;
-        keyRules.rememberPorts(ports);
+        List<Integer> current = listeners.stream().map(ports::of).distinct().toList();
+        if (!current.equals(publicPorts)) {
+            publicPorts = current;
+            keyRules.rememberPorts(current);
+        }
+    }
+
+    SitePorts sitePorts() {
+        return sitePorts;
     }
 
     public Routes routes() {
@@ -715,7 +740,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Replaces the set of peers that this node may fetch from on a cache miss. */
     public void replacePeers(PeerSet peerSet) {
         upstreams.replacePeers(peerSet);
-        if (!routes().sitesHaveListeners()) {
+        if (servesAtOwnPort) {
             // A page that this node fetches for a peer is stored under that peer's port, so purges
             // must match the peers' ports too.
             keyRules.rememberPorts(names().ports(), inspections);

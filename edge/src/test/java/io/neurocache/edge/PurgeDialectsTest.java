@@ -17,10 +17,12 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.PurgeDialects;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.insight.RefusedPurges.Refusal;
 import io.neurocache.edge.model.tls.ChallengeSource;
 import io.neurocache.edge.testing.FakeCluster;
@@ -82,12 +84,21 @@ final class PurgeDialectsTest {
                 FakeOrigin.inMemory(
                         FakeOrigin.each((request, with) -> with.send(response(request.target()))));
         rig = VirtualEdge.start(folder, routes(Map.of(HOST, HERE, OTHER, ELSEWHERE)));
+        useSiteListener();
+    }
+
+    private void useSiteListener() {
         EdgeHandler pages =
                 rig.edge()
                         .handler(
                                 rig.edge().accessControl().withoutLoopback(),
                                 exchange -> exchange.abort("unexpected request"));
-        rig.serveWith(new SiteHandler(pages, SiteHandler.HTTPS_PORT, ChallengeSource.NONE));
+        rig.serveWith(
+                new SiteHandler(
+                        pages,
+                        Listener.DEFAULTS.getFirst(),
+                        () -> SitePorts.NONE,
+                        ChallengeSource.NONE));
     }
 
     @AfterEach
@@ -464,6 +475,7 @@ final class PurgeDialectsTest {
         rig =
                 VirtualEdge.start(
                         folder, routes(Map.of(HOST, HERE)), edge -> new FakeCluster(edge::apply));
+        useSiteListener();
     }
 
     private static List<Row> rows() throws IOException {
@@ -516,7 +528,9 @@ final class PurgeDialectsTest {
             Rule rule =
                     Rules.of(Glob.of("**"), List.of(origin.address()))
                             .with(RouteKey.PURGE_FROM, permitted);
-            sites.put(host, new Site(List.of(host), servesHttp, false, List.of(rule)));
+            sites.put(
+                    host,
+                    new Site(List.of(host), servesHttp, false, List.of(rule), Listener.DEFAULTS));
         });
         return new Routes(new HostMap<>(sites), List.of(), List.of(AddressRange.parse(HERE)));
     }

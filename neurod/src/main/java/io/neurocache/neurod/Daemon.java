@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
  *       activated. A new node does not serve its sites until it has received both, which happens
  *       when the leader first grants it a lease (permission to serve from its cache).
  *   <li>On SIGHUP or {@code POST /admin/reload}, origins.yaml, the certificates and the cluster
- *       secret are reloaded. A reload is atomic, except that each site's certificate is loaded
- *       independently. The files are also checked for changes every 2 seconds.
+ *       secret are reloaded. A reload is atomic, except that each site's certificate is loaded and
+ *       each port is opened independently. The files are also checked for changes every 2 seconds.
  *   <li>Every hour, certificate files are reread, and development certificates that are about to
  *       expire are renewed.
  *   <li>Every 10 seconds, the daemon calls {@link Node#checkpoint}, which also writes the eviction
@@ -297,7 +297,7 @@ public final class Daemon {
                 reloader.reload();
             }
             reloader.update();
-            reloader.openIfConfigured();
+            reloader.openListeners();
             hasStarted = true;
             announceReady(node, reloader, data);
             systemd.ready(status(reloader));
@@ -440,8 +440,9 @@ public final class Daemon {
                 } else {
                     reloader.reloadIfChanged();
                 }
-                if (!reloader.isOpen()) {
-                    reloader.openIfConfigured();
+                boolean wasOpen = reloader.isOpen();
+                reloader.openListeners();
+                if (!wasOpen) {
                     systemd.ready(status(reloader));
                 }
             } catch (RuntimeException | Error e) {

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Plural;
+import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.tls.ServerCertificates;
+import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.cluster.RaftSettings;
@@ -27,21 +29,26 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a running node's routes, certificates and cluster secret up to date, and opens its site
- * listeners.
+ * Keeps a running node's routes, certificates and cluster secret up to date, and opens and closes
+ * its site listeners.
  *
  * <p>The sites always come from a single source. A node that was started with {@code --origins}
  * always uses that file, and any other node uses the cluster's shared configuration. A new node
  * serves no sites until it has caught up with the cluster, because it may otherwise lack a
  * certificate or a rule such as {@code deny}. If a change cannot be applied, the previous
  * configuration stays active. A faulty cluster configuration never prevents a node from starting.
+ *
+ * <p>A port that cannot be opened does not hold back the rest of a change, which may protect a
+ * site. The exception is a node without peers, which has nothing to agree with and nobody to serve
+ * in its place. It rejects a change that would leave one of its sites without any open port.
  */
 final class Reloader {
     private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
@@ -56,8 +63,6 @@ final class Reloader {
      */
     private static final int RETRY_POLLS = 15;
 
-    private static final Duration LISTEN_RETRY = Duration.ofSeconds(10);
-
     private final Settings settings;
     private final FileWatch watch;
     private final Node node;
@@ -69,8 +74,11 @@ final class Reloader {
     private Origins origins;
     private ServerCertificates certificates;
 
-    /** The site listeners, or null if they have not been bound yet. */
-    private @Nullable List<Listener> listeners;
+    /** Whether the node has begun to open its site listeners. */
+    private boolean isOpen;
+
+    /** Whether the node has told load balancers that it serves its sites. */
+    private boolean isReady;
 
     private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
 
@@ -96,13 +104,11 @@ final class Reloader {
     /** The errors from the last attempt to load the certificates, if any. */
     private List<String> certificateProblems = List.of();
 
-    /**
-     * The error from the last attempt to bind the listeners in the cluster's configuration, or an
-     * empty string.
-     */
-    private String listenError = "";
+    /** An error for each site listener that cannot be opened. */
+    private List<String> listenProblems = List.of();
 
-    private long nextListenNanos = System.nanoTime();
+    private List<String> siteAddresses = List.of();
+
     private int pollsSinceError;
     private int pollsSinceRenewal;
     private long polledNanos = System.nanoTime();
@@ -270,7 +276,10 @@ final class Reloader {
     private void useShared() throws InterruptedException {
         String problem;
         try {
-            Origins next = settings.parseClusterOrigins(shared.text());
+            boolean isParsed =
+                    activeVersion == 0 && settings.arguments().wereMergedTo(shared.text());
+            Origins next =
+                    isParsed ? settings.origins() : settings.parseClusterOrigins(shared.text());
             copyCertificates(next);
             if (isCopyChanged()) {
                 LOG.warn(
@@ -417,9 +426,7 @@ final class Reloader {
      */
     private List<String> unappliedChanges() throws IOException {
         List<String> changes = new ArrayList<>(certificateProblems);
-        if (needsRestart(origins)) {
-            changes.add("restart the node to use the new listeners");
-        }
+        changes.addAll(listenProblems);
         if (!settings.readStartupSettings().equals(startupSettings)) {
             changes.add("restart the node to use the new limits and timing in nodes.yaml");
         }
@@ -534,20 +541,17 @@ final class Reloader {
             Origins configured, ServerCertificates nextCertificates, PortSecurity security)
             throws IOException {
         Origins next = node.applications.applyTo(configured);
-        if (listeners != null && listeners.isEmpty()) {
-            try {
-                listen(next, nextCertificates);
-            } catch (StartException e) {
-                throw new IOException(retried(e), e);
-            }
+        Routes routes = next.routes();
+        Map<Listener, ListenException> failures = Map.of();
+        if (isOpen) {
+            failures = serve(routes, nextCertificates);
+        } else {
+            node.edge.replace(node.wasConfigured ? routes : Routes.PENDING, nextCertificates);
         }
-        Routes routes = next.routesWithListeners();
-        node.edge.replace(
-                node.wasConfigured || isOpen() ? routes : Routes.PENDING, nextCertificates);
         origins = next;
         certificates = nextCertificates;
-        nextListenNanos = System.nanoTime();
-        if (isOpen() && !awaitsHttpsListener(next)) {
+        if (isOpen) {
+            reportListeners(failures);
             node.certificateManager.configure(next.acme(), security.requireSecret());
         }
         node.cluster.setRoutes(routes);
@@ -564,12 +568,13 @@ final class Reloader {
     private void succeeded(Origins next) throws IOException {
         Routes routes = next.routes();
         errors = List.of();
-        node.metrics.health().reloaded(needsRestart(next));
+        node.metrics.health().reloaded();
         String changed = routes.all().size() + " routes, certificate and secret";
         node.events.bus().publish(new EventBody.Reload(true, changed, ""));
         List<String> unapplied = unappliedChanges();
         unapplied.stream()
-                .filter(change -> !certificateProblems.contains(change))
+                .filter(change ->
+                        !certificateProblems.contains(change) && !listenProblems.contains(change))
                 .forEach(change -> LOG.warn("{}", change));
         node.operators.reloads().succeeded(unapplied);
         LOG.info(
@@ -586,88 +591,113 @@ final class Reloader {
         node.operators.reloads().failed(errors);
     }
 
-    private boolean needsRestart(Origins next) {
-        return listeners != null && !listeners.isEmpty() && !listeners.equals(next.listeners());
-    }
-
-    /**
-     * Returns whether the node must be restarted before it can serve HTTPS. An order would fail
-     * until then, and its retry would delay the certificate after the restart.
-     */
-    private boolean awaitsHttpsListener(Origins next) {
-        Predicate<Listener> isHttps = each -> each.scheme() == Listener.Scheme.HTTPS;
-        return listeners != null
-                && listeners.stream().noneMatch(isHttps)
-                && next.listeners().stream().anyMatch(isHttps);
-    }
-
     boolean isOpen() {
-        return listeners != null;
+        return isOpen;
     }
 
     /**
-     * Starts serving the sites and marks the node as ready, provided that the node has received the
-     * cluster's configuration in this run or an earlier one.
+     * Starts serving the sites, provided that the node has received the cluster's configuration in
+     * this run or an earlier one. Later calls try again to open the ports that have failed.
      *
      * @throws StartException if a listener from the node's own file or arguments cannot be bound.
      *     If the listener comes from the cluster's configuration, binding is retried instead,
      *     because the node must keep running to receive a corrected version.
      */
-    void openIfConfigured() throws StartException {
-        boolean isCurrent = hasFollowed && activeVersion == shared.number();
-        if (isOpen()
-                || !(isCurrent || node.wasConfigured)
-                || System.nanoTime() - nextListenNanos < 0) {
+    void openListeners() throws StartException {
+        if (isOpen) {
+            maintainListeners();
             return;
         }
+        boolean isCurrent = hasFollowed && activeVersion == shared.number();
+        if (!isCurrent && !node.wasConfigured) {
+            return;
+        }
+        Map<Listener, ListenException> failures;
         try {
-            node.edge.replace(origins.routesWithListeners(), certificates);
+            failures = serve(origins.routes(), certificates);
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
-
-        try {
-            listen(origins, certificates);
-        } catch (StartException e) {
-            if (!settings.usesClusterOrigins() || (isLone() && listensAsNamed())) {
-                throw e;
+        for (Map.Entry<Listener, ListenException> failure : failures.entrySet()) {
+            if (!settings.usesClusterOrigins()
+                    || (isLone() && settings.arguments().listeners().contains(failure.getKey()))) {
+                throw BindErrors.ofSite(failure.getValue());
             }
-            listenFailed(retried(e));
         }
-        // Configure ACME even if the listeners failed to bind, because the leader orders
-        // certificates for all nodes and this node may be the leader.
+        isOpen = true;
+        // Configure ACME even if a listener has failed, because the leader orders certificates for
+        // all nodes and this node may be the leader.
         node.certificateManager.configure(origins.acme(), node.raft.security().requireSecret());
-        if (!isOpen()) {
+        reportListeners(failures);
+        if (errors.isEmpty()) {
+            report(String.join("; ", listenProblems));
+        }
+    }
+
+    private Map<Listener, ListenException> serve(Routes routes, ServerCertificates tls)
+            throws IOException {
+        OnListenFailure onFailure =
+                isLone() ? OnListenFailure.KEEP_SITES_REACHABLE : OnListenFailure.APPLY_REST;
+        try {
+            return node.edge.serveSites(routes, tls, node.certificateManager, onFailure);
+        } catch (ListenException e) {
+            throw new IOException(
+                    retried(e) + ", and uses the previous configuration until then", e);
+        }
+    }
+
+    private void maintainListeners() {
+        List<String> before = listenProblems;
+        try {
+            reportListeners(node.edge.maintainListeners());
+        } catch (IOException e) {
+            reportListenProblems(
+                    List.of("cannot use a listener's certificates: " + e.getMessage()));
+        }
+        if (errors.isEmpty() && !listenProblems.equals(before)) {
+            report(String.join("; ", listenProblems));
+        }
+    }
+
+    /**
+     * Reports which ports are open. The node becomes ready once a site has all of its ports, so
+     * that one site's port cannot keep load balancers away from the other sites.
+     */
+    private void reportListeners(Map<Listener, ListenException> failures) {
+        List<String> addresses = node.edge.siteAddresses();
+        if (!addresses.equals(siteAddresses)) {
+            LOG.info(
+                    "sites are served on {}",
+                    addresses.isEmpty() ? "no port of their own" : String.join(", ", addresses));
+            siteAddresses = addresses;
+        }
+        reportListenProblems(failures.values().stream().map(Reloader::retried).toList());
+        if (isReady) {
             return;
         }
-        if (errors.isEmpty()) {
-            if (!listenError.isEmpty()) {
-                node.metrics.health().reloaded(false);
-            }
-            report("");
+        isReady =
+                failures.isEmpty()
+                        || origins.routes().sites().values().stream()
+                                .anyMatch(site ->
+                                        Collections.disjoint(failures.keySet(), site.listeners()));
+        if (isReady) {
+            node.markReady();
+        } else {
+            node.operators.ready(() -> "a site listener cannot be opened");
         }
-        node.markReady();
     }
 
-    private boolean listensAsNamed() {
-        return settings.arguments().listeners().containsAll(origins.listeners());
+    private void reportListenProblems(List<String> problems) {
+        problems.stream()
+                .filter(problem -> !listenProblems.contains(problem))
+                .forEach(problem -> LOG.warn("{}", problem));
+        listenProblems = problems;
+        node.metrics.health().listenersOpened(problems);
     }
 
-    private static String retried(StartException e) {
+    private static String retried(ListenException failure) {
+        StartException e = BindErrors.ofSite(failure);
         return e.getMessage() + "; " + e.hint() + "; the node will keep trying";
-    }
-
-    private void listenFailed(String error) {
-        if (!error.equals(listenError)) {
-            LOG.warn("cannot serve any sites: {}", error);
-        }
-        listenError = error;
-        nextListenNanos = System.nanoTime() + LISTEN_RETRY.toNanos();
-        node.operators.ready(() -> "a site listener cannot be opened");
-        node.metrics.health().reloadFailed(error);
-        if (errors.isEmpty()) {
-            report(error);
-        }
     }
 
     private void report(String problem) {
@@ -676,20 +706,5 @@ final class Reloader {
             boolean isIgnored = hasOwnFile() && !origins.text().equals(shared.text());
             node.clusterConfig.report(isIgnored ? 0 : shared.number(), problem);
         }
-    }
-
-    /** Binds the site listeners. Once they are bound, changing them requires a restart. */
-    private void listen(Origins next, ServerCertificates nextCertificates) throws StartException {
-        try {
-            if (!next.listeners().isEmpty()) {
-                List<String> bound =
-                        node.edge.listenForSites(
-                                next.listeners(), nextCertificates, node.certificateManager);
-                LOG.info("sites are served on {}", String.join(", ", bound));
-            }
-        } catch (IOException e) {
-            throw BindErrors.of(settings.listen(), "--edge-listen", e);
-        }
-        listeners = next.listeners();
     }
 }

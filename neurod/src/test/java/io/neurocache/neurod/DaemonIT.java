@@ -49,6 +49,7 @@ import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -384,18 +385,16 @@ final class DaemonIT {
     }
 
     @Test
-    void opensFirstListenersImmediatelyAndReportsChanges() throws Exception {
+    void aNodeWithoutPeersDoesNotMoveItsSiteToAPortThatIsTaken() throws Exception {
         options.remove("--origins");
-        String site = "{ sites: { localhost: 'http://a' }, listen: [{ http: '127.0.0.1:%d' }] }";
+        String site =
+                "{ sites: { '*': { respond: 204, http: serve } }, listen: [{ http: '127.0.0.1:%d'"
+                        + " }] }";
         try (Running running = start();
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            apply(running.node, site.formatted(taken.getLocalPort()));
-            Await.until(() -> logged("address already in use"), log.list::toString);
-            assertEquals(0, running.routes());
-
             int port = FreePorts.next();
             apply(running.node, site.formatted(port));
-            running.awaitReport(2, "");
+            running.awaitReport(1, "");
             assertTrue(logged("sites are served on"));
             get(port, "/first");
             Path accessLog = directory.resolve("data/access.log");
@@ -403,19 +402,64 @@ final class DaemonIT {
                     () -> assertDoesNotThrow(() -> read(accessLog)).contains("/first"),
                     () -> "the access log begins with the first site");
 
-            assertThat(running.send("PUT", "/admin/config", site.formatted(1))).startsWith("202");
-            running.awaitReport(3, "restart the node to use the new listeners");
-            assertThat(running.send("POST", "/admin/reload", ""))
-                    .startsWith("400 restart the node");
-            Await.until(
-                    () ->
-                            running.node
-                                    .metrics
-                                    .health()
-                                    .problems()
-                                    .toString()
-                                    .contains("Restart this node"),
-                    log.list::toString);
+            assertThat(running.send("PUT", "/admin/config", site.formatted(taken.getLocalPort())))
+                    .startsWith("202")
+                    .contains(
+                            taken.getLocalPort() + ": address already in use",
+                            "previous configuration");
+            assertEquals(204, statusAt(port));
+        }
+    }
+
+    @Test
+    void aClusterNodeThatCannotOpenAPortAppliesTheRestAndKeepsTrying() throws Exception {
+        writeNodes(2);
+        options.remove("--origins");
+        String sites =
+                """
+                listen: [{ http: '127.0.0.1:%d' }]
+                sites:
+                  '*': { respond: 204, http: serve, deny: %s }
+                  a.test: { respond: 204, listen: [{ http: '127.0.0.1:%d' }] }
+                """;
+        int kept = FreePorts.next();
+        int closed = FreePorts.next();
+        int wanted = FreePorts.next();
+        try (Running running = start(1)) {
+            // Both nodes are on this machine, so only one of them can use the shared listeners.
+            writeOrigins(ONE_ROUTE);
+            options.put("--origins", List.of(directory.resolve("origins.yaml").toString()));
+            Supplier<String> problems = () -> running.node.metrics.health().problems().toString();
+            try (Running _ = start(2)) {
+                Await.until(() -> running.health() == 200, log.list::toString);
+                apply(running.node, sites.formatted(kept, "192.0.2.1", closed));
+                running.awaitReport(1, "");
+                assertEquals(204, statusAt(kept));
+                try (var _ = new ServerSocket(wanted, 1, InetAddress.getLoopbackAddress())) {
+                    apply(running.node, sites.formatted(kept, "127.0.0.1", wanted));
+
+                    Await.until(
+                            () -> problems.get().contains(wanted + ": address already in use"),
+                            problems);
+                    assertEquals(403, statusAt(kept));
+                    assertThrows(ConnectException.class, () -> statusAt(closed));
+                    assertEquals(200, running.health());
+                }
+                running.awaitReport(2, "");
+                assertEquals(421, statusAt(wanted));
+                Await.until(() -> !problems.get().contains("address already in use"), problems);
+            }
+        }
+    }
+
+    private static int statusAt(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(TestTimeouts.MILLIS);
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            String start =
+                    new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+            return Integer.parseInt(start.substring(9));
         }
     }
 

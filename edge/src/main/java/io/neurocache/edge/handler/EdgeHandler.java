@@ -405,7 +405,7 @@ public final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
-     * Serves a site's page on the node's own port. If the sites have dedicated listeners, ordinary
+     * Serves a site's page on the node's own port. If the site has dedicated listeners, ordinary
      * clients receive 421 instead. Serving them here would bypass those listeners' HTTPS redirects
      * and PROXY protocol handling, and could expose the site on an address that the operator did
      * not intend.
@@ -413,9 +413,12 @@ public final class EdgeHandler implements ExchangeHandler {
     private void handlePageAtOwnPort(Exchange exchange, UrlPath path) {
         RequestHead request = exchange.request();
         Routes active = routes.get();
-        Site site = active.sitesHaveListeners() ? active.sites().find(request.authority()) : null;
-        if (site == null || PurgeMethod.matches(request) || mayBypassListeners(exchange, site)) {
-            handlePage(exchange, path);
+        Site site = active.sites().find(request.authority());
+        if (site == null
+                || site.listeners().isEmpty()
+                || PurgeMethod.matches(request)
+                || mayBypassListeners(exchange, site)) {
+            handlePage(exchange, path, active);
         } else if (path.literal().isEmpty()
                 && active.sites().findNamed(request.authority()) == null) {
             operate(exchange);
@@ -435,10 +438,9 @@ public final class EdgeHandler implements ExchangeHandler {
     }
 
     /** Handles a request for a site's page, without treating any path as reserved. */
-    void handlePage(Exchange exchange, UrlPath path) {
+    void handlePage(Exchange exchange, UrlPath path, Routes active) {
         RequestHead request = exchange.request();
         PeerRequestInfo peer = PeerRequestInfo.of(request.fields());
-        Routes active = routes.get();
         Site site = active.sites().find(request.authority());
         if (site != null
                 && site.needsClientCertificate()

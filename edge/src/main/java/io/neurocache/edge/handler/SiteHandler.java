@@ -7,28 +7,34 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.config.Listener;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.tls.ChallengeSource;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
  * Handles requests on a site's public listener. Unlike the node's own port, this listener serves
- * only configured hosts, reserves no paths for the node, and redirects HTTP to HTTPS.
+ * only the sites that name it, reserves no paths for the node, and redirects HTTP to HTTPS.
  *
- * @param httpsPort the port to redirect to, or 0 to keep the port that the client used
+ * <p>A host always belongs to the same site, whichever listener a request arrives at. A host whose
+ * site is served elsewhere therefore never falls to a wildcard or to the default site.
+ *
+ * @param ports supplies the ports to redirect to
  */
-public record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
+public record SiteHandler(
+        EdgeHandler pages, Listener listener, Supplier<SitePorts> ports, ChallengeSource challenges)
         implements ExchangeHandler {
     /**
      * The path prefix at which certificate authorities request ACME challenge responses over HTTP
      * (RFC 8555 §8.3).
      */
     private static final String CHALLENGES = "/.well-known/acme-challenge/";
-
-    public static final int HTTPS_PORT = 443;
 
     private static final String DEFAULT_HOST = "localhost";
 
@@ -91,12 +97,13 @@ public record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource chal
     @Override
     public void handle(Exchange exchange) {
         RequestHead request = exchange.request();
-        Site site = pages.routes.get().sites().find(request.authority());
-        if (PurgeMethod.matches(request)) {
-            // Applications often send a purge to the node's address, and do not follow redirects.
-            handlePage(exchange);
-        } else if (site == null) {
-            respond(exchange, 421, Fields.EMPTY, "No site is configured for this host.\n");
+        Routes routes = pages.routes.get();
+        Site site = routes.sites().find(request.authority());
+        if (site == null || !site.isServedAt(listener)) {
+            handleOtherHost(exchange, routes);
+        } else if (PurgeMethod.matches(request)) {
+            // Applications do not follow redirects.
+            handlePage(exchange, routes);
         } else if (hasUnusedToken(request)) {
             // An operator has probably omitted the port. Do not forward the request, because its
             // body may contain secrets.
@@ -105,34 +112,52 @@ public record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource chal
                             + " 8080 by default.\n";
             respond(exchange, 421, Fields.EMPTY, text);
         } else if (request.target().startsWith(CHALLENGES)) {
-            handleChallenge(exchange);
+            // The origin may run its own ACME client.
+            if (!answersChallenge(exchange)) {
+                handlePage(exchange, routes);
+            }
         } else if (mustRedirect(exchange, site)) {
-            String location = "https://" + authority(request) + exchange.sent().target();
+            String location = "https://" + authority(request, site) + exchange.sent().target();
             Fields fields = Fields.of("Location", location);
             pages.purgeBeforeRedirect(
                     exchange, () -> respond(exchange, 308, fields, "Use " + location + "\n"));
         } else {
-            handlePage(exchange);
+            handlePage(exchange, routes);
         }
     }
 
-    private void handlePage(Exchange exchange) {
-        pages.handlePage(exchange, UrlPath.of(exchange.request().target()));
+    /** Handles a request for a host that this listener does not serve. */
+    private void handleOtherHost(Exchange exchange, Routes routes) {
+        RequestHead request = exchange.request();
+        if (PurgeMethod.matches(request) && routes.sites().findNamed(request.authority()) == null) {
+            // Applications often send a purge to the node's address.
+            handlePage(exchange, routes);
+        } else if (!answersChallenge(exchange)) {
+            respond(exchange, 421, Fields.EMPTY, "No site is configured for this host.\n");
+        }
+    }
+
+    /** Passes on the routes that admitted the request, because a reload may have replaced them. */
+    private void handlePage(Exchange exchange, Routes routes) {
+        pages.handlePage(exchange, UrlPath.of(exchange.request().target()), routes);
     }
 
     /**
-     * Responds to an ACME challenge if this node has the response for it. Unknown challenges go to
-     * the origin, which may run its own ACME client.
+     * Responds to a pending ACME challenge, and returns whether the request was for one. Every
+     * listener does so, because an authority connects to port 80 wherever the site is served.
      */
-    private void handleChallenge(Exchange exchange) {
+    private boolean answersChallenge(Exchange exchange) {
         RequestHead request = exchange.request();
+        if (!request.target().startsWith(CHALLENGES)) {
+            return false;
+        }
         String token = request.target().substring(CHALLENGES.length());
         String answer = challenges.find(HostMap.normalized(request.authority()));
-        if (answer.startsWith(token + ".")) {
+        boolean isPending = answer.startsWith(token + ".");
+        if (isPending) {
             respond(exchange, 200, Fields.EMPTY, answer);
-        } else {
-            handlePage(exchange);
         }
+        return isPending;
     }
 
     private static boolean mustRedirect(Exchange exchange, Site site) {
@@ -143,12 +168,11 @@ public record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource chal
                 && exchange.visitor().scheme().equals("http");
     }
 
-    private String authority(RequestHead request) {
-        if (httpsPort == 0) {
-            return request.authority();
-        }
-        String host = HostMap.normalized(request.authority());
-        return httpsPort == HTTPS_PORT ? host : host + ":" + httpsPort;
+    private String authority(RequestHead request, Site site) {
+        return listener.isHttps()
+                ? request.authority()
+                : ports.get()
+                        .httpsAuthority(HostMap.normalized(request.authority()), site.listeners());
     }
 
     private void respond(Exchange exchange, int status, Fields more, String text) {

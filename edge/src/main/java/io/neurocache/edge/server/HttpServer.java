@@ -11,6 +11,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -74,31 +75,28 @@ public final class HttpServer implements AutoCloseable {
     private final ChannelGroup tcpConnections = group();
     private final ChannelGroup quicConnections = group();
     private final Channel tcp;
-    private final @Nullable ChannelGroup udp;
+    private final QuicListener.Profile profile;
+    private final boolean wantsHttp3;
 
-    /** The listening sockets. The group of UDP sockets is null if HTTP/3 is disabled. */
-    private record Bound(Channel tcp, @Nullable ChannelGroup udp) {}
+    /** The UDP sockets, or null while the server does not listen for HTTP/3. */
+    private volatile @Nullable ChannelGroup udp;
 
-    private HttpServer(ServerContext serverContext, IoThreads threads, QuicListener.Profile profile)
+    private HttpServer(
+            ServerContext serverContext,
+            IoThreads threads,
+            QuicListener.Profile profile,
+            boolean sharesPort)
             throws IOException {
         this.options = serverContext.options;
         this.threads = threads;
         this.serverContext = serverContext;
+        this.profile = profile;
+        this.wantsHttp3 = wantsHttp3();
         try {
-            if (options.certificates() != null) {
-                serverContext.tls =
-                        TlsContexts.of(options.certificates(), options.listener().http3());
-            }
-            Bound bound = bind(profile);
-            this.tcp = bound.tcp();
-            this.udp = bound.udp();
+            this.tcp = bind(sharesPort);
         } catch (IOException e) {
             serverContext.stopTicks();
             throw e;
-        }
-        if (udp != null) {
-            int port = options.listener().publicPort();
-            serverContext.advertiseHttp3(port == 0 ? address().getPort() : port);
         }
     }
 
@@ -118,25 +116,49 @@ public final class HttpServer implements AutoCloseable {
                         threads.group(),
                         counters,
                         OpenFiles.ofProcess().httpClients());
-        return new HttpServer(
-                new ServerContext(options, threads.turns(), handler, counters, memory),
-                threads,
-                QuicListener.Profile.PEERS);
+        var context = new ServerContext(options, threads.turns(), handler, counters, memory);
+        var server =
+                new HttpServer(
+                        context, threads, QuicListener.Profile.PEERS, /* sharesPort= */ false);
+        try {
+            server.bindUdp();
+        } catch (ListenException e) {
+            server.close();
+            throw e;
+        }
+        server.startAccepting();
+        return server;
     }
 
     /**
-     * Starts a second server on a different port, which shares this server's event loops, counters
-     * and memory budget. The caller must drain and close the new server separately, before shutting
-     * down the event loops.
+     * Binds the TCP port of another server, which shares this server's event loops, counters and
+     * memory budget. The caller continues with {@link #bindUdp} and {@link #startAccepting}, and
+     * must drain and close the new server separately, before shutting down the event loops.
      *
+     * @param overlapping the servers that have the same port, where one of the two addresses is a
+     *     wildcard. The kernel gives each connection to the more specific address.
      * @throws IOException if the port cannot be bound or a certificate cannot be used
      */
-    public HttpServer startAnother(ServerOptions other, ExchangeHandler handler)
+    public HttpServer bindAnother(
+            ServerOptions other, ExchangeHandler handler, List<HttpServer> overlapping)
             throws IOException {
+        // Linux requires SO_REUSEPORT on both sockets. The first one was bound without it, which
+        // has shown that no other process has the port.
+        boolean sharesPort = threads.epoll() && !overlapping.isEmpty();
+        if (sharesPort) {
+            overlapping.forEach(
+                    each -> each.tcp.config().setOption(UnixChannelOption.SO_REUSEPORT, true));
+        }
         return new HttpServer(
                 new ServerContext(other, threads.turns(), handler, counters(), memory()),
                 threads,
-                QuicListener.Profile.VISITORS);
+                QuicListener.Profile.VISITORS,
+                sharesPort);
+    }
+
+    /** Starts to accept TCP connections, which have waited in the kernel's queue until now. */
+    public void startAccepting() {
+        tcp.config().setAutoRead(true);
     }
 
     private static ChannelGroup group() {
@@ -144,32 +166,73 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Binds the TCP port and then the UDP port with the same number. If the configured port is 0,
-     * the port chosen for TCP may already be in use for UDP, in which case a different port is
-     * tried.
+     * Binds the TCP port and prepares TLS. If the configured port is 0, the UDP port is bound as
+     * well, because the number chosen for TCP may be in use for UDP. Another one is then tried.
      */
-    private Bound bind(QuicListener.Profile profile) throws IOException {
+    private Channel bind(boolean sharesPort) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            Channel listener = bindTcp();
-            if (!wantsHttp3()) {
-                return new Bound(listener, null);
-            }
+            Channel listener = bindTcp(sharesPort);
             try {
-                QuicListener quic =
-                        new QuicListener(
-                                serverContext,
-                                threads,
-                                quicConnections,
-                                new QuicStreamCredit.Internals(),
-                                profile);
-                return new Bound(listener, quic.bind((InetSocketAddress) listener.localAddress()));
+                if (options.certificates() != null) {
+                    serverContext.tls =
+                            TlsContexts.of(options.certificates(), options.listener().http3());
+                }
+                if (options.listener().address().port() == 0) {
+                    bindUdp((InetSocketAddress) listener.localAddress());
+                }
+                return listener;
             } catch (IOException e) {
                 listener.close().awaitUninterruptibly();
-                if (options.listener().address().port() != 0 || attempt == BIND_ATTEMPTS) {
+                if (!(e instanceof ListenException) || attempt == BIND_ATTEMPTS) {
                     throw e;
                 }
             }
         }
+    }
+
+    /**
+     * Binds the UDP port and advertises HTTP/3, unless that has been done or HTTP/3 is disabled.
+     *
+     * @throws ListenException if the port cannot be bound, which does not affect TCP
+     */
+    public void bindUdp() throws ListenException {
+        bindUdp(address());
+    }
+
+    private void bindUdp(InetSocketAddress address) throws ListenException {
+        if (wantsHttp3 && udp == null) {
+            var internals = new QuicStreamCredit.Internals();
+            udp =
+                    new QuicListener(serverContext, threads, quicConnections, internals, profile)
+                            .bind(address);
+            int port = options.listener().publicPort();
+            serverContext.advertiseHttp3(port == 0 ? address.getPort() : port);
+        }
+    }
+
+    /** Returns whether the server holds its UDP port. */
+    public boolean hasUdp() {
+        return udp != null;
+    }
+
+    /** Releases the UDP port of a draining server, if no QUIC connection needs it anymore. */
+    public void closeUdpIfIdle() {
+        if (quicConnections.isEmpty()) {
+            closeUdp();
+        }
+    }
+
+    private void closeUdp() {
+        ChannelGroup sockets = udp;
+        if (sockets != null) {
+            sockets.close().awaitUninterruptibly();
+            udp = null;
+        }
+    }
+
+    /** Returns whether the server has no connections. */
+    public boolean isIdle() {
+        return tcpConnections.isEmpty() && quicConnections.isEmpty();
     }
 
     private boolean wantsHttp3() {
@@ -192,15 +255,19 @@ public final class HttpServer implements AutoCloseable {
         return Objects.toString(Quic.unavailabilityCause(), "");
     }
 
-    private Channel bindTcp() throws IOException {
+    private Channel bindTcp(boolean sharesPort) throws IOException {
         InetSocketAddress address = options.listener().address().resolve();
 
         ServerBootstrap bootstrap = new ServerBootstrap();
         if (threads.epoll()) {
             bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, TcpGuard.UNSENT_BYTES);
         }
+        if (sharesPort) {
+            bootstrap.option(UnixChannelOption.SO_REUSEPORT, true);
+        }
         ChannelFuture bound =
                 bootstrap
+                        .option(ChannelOption.AUTO_READ, false)
                         .group(threads.group())
                         .channel(threads.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -246,7 +313,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Returns the memory budget, which is shared with any servers created by {@link #startAnother}.
+     * Returns the memory budget, which is shared with any servers created by {@link #bindAnother}.
      */
     public MemoryBudget memory() {
         return serverContext.memory;
@@ -265,9 +332,11 @@ public final class HttpServer implements AutoCloseable {
      * @throws IllegalArgumentException if the server was started without TLS
      */
     public void replaceCertificates(ServerCertificates certificates) throws IOException {
-        Check.argument(
-                serverContext.tls != null, "a plaintext server has no certificate to replace");
-        serverContext.tls = TlsContexts.of(certificates, options.listener().http3());
+        TlsContexts current = serverContext.tls;
+        Check.argument(current != null, "a plaintext server has no certificate to replace");
+        if (current == null || !current.certificates().equals(certificates)) {
+            serverContext.tls = TlsContexts.of(certificates, options.listener().http3());
+        }
     }
 
     /**
@@ -376,9 +445,7 @@ public final class HttpServer implements AutoCloseable {
         tcpConnections.forEach(HttpServer::closeNow);
         tcpConnections.newCloseFuture().awaitUninterruptibly();
         quicConnections.close().awaitUninterruptibly();
-        if (udp != null) {
-            udp.close().awaitUninterruptibly();
-        }
+        closeUdp();
         serverContext.stopTicks();
     }
 

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
  * Thrown when the server cannot bind a port. The exception's cause describes the underlying error.
  */
 public final class ListenException extends IOException {
+    private final String protocol;
     private final InetSocketAddress address;
 
     /**
@@ -16,7 +17,12 @@ public final class ListenException extends IOException {
      */
     public ListenException(String protocol, InetSocketAddress address, Throwable cause) {
         super("cannot listen on " + protocol + " " + address, cause);
+        this.protocol = protocol;
         this.address = address;
+    }
+
+    public boolean isUdp() {
+        return protocol.equals("UDP");
     }
 
     public InetSocketAddress address() {

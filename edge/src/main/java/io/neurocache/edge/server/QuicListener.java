@@ -28,7 +28,6 @@ import io.neurocache.edge.server.limits.QuicMemory;
 import io.neurocache.edge.server.limits.QuicStreamCredit;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.loops.Handlers;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -135,7 +134,7 @@ record QuicListener(
     }
 
     /** Binds the UDP sockets to an address and returns them. The caller must close them. */
-    ChannelGroup bind(InetSocketAddress address) throws IOException {
+    ChannelGroup bind(InetSocketAddress address) throws ListenException {
         List<EventLoop> loops = new ArrayList<>();
         threads.group().forEach(loop -> loops.add((EventLoop) loop));
         var steering = new QuicSteering(threads.epoll() ? loops.size() : 1);

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.base.x509.Der;
+import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
@@ -68,6 +69,9 @@ class ClientCertificatesIT {
     private static final String PRIVATE = "api.example.com";
     private static final char[] NO_PASSWORD = {};
 
+    private static final List<Listener> HTTPS =
+            List.of(new Listener(new HostPort("127.0.0.1", 0), Scheme.HTTPS, 0, List.of(), true));
+
     @TempDir Path folder;
     private FakeOrigin origin;
     private EdgeRig rig;
@@ -84,24 +88,22 @@ class ClientCertificatesIT {
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
         Map<String, Site> sites =
                 Map.of(
-                        OPEN, new Site(List.of(OPEN), false, false, List.of(route)),
-                        PRIVATE, new Site(List.of(PRIVATE), false, true, List.of(route)));
+                        OPEN, new Site(List.of(OPEN), false, false, List.of(route), HTTPS),
+                        PRIVATE, new Site(List.of(PRIVATE), false, true, List.of(route), HTTPS));
         Routes routes = new Routes(new HostMap<>(sites), List.of(), List.of());
         rig = EdgeRig.start(folder.resolve("edge"), routes);
         ServerCertificate certificate = TestCertificates.in(folder).ofHost("*.example.com");
         HostMap<List<X509Certificate>> authorities =
                 new HostMap<>(
                         Map.of(OPEN, List.of(), PRIVATE, List.of(client.leaf(), authority.leaf())));
-        Listener https =
-                new Listener(new HostPort("127.0.0.1", 0), Scheme.HTTPS, 0, List.of(), true);
         certificates =
                 new ServerCertificates(
                         certificate,
                         new HostMap<>(Map.of(OPEN, certificate, PRIVATE, certificate)),
                         authorities);
-        List<String> bound =
-                rig.edge().listenForSites(List.of(https), certificates, ChallengeSource.NONE);
-        port = URI.create(bound.getFirst()).getPort();
+        rig.edge()
+                .serveSites(routes, certificates, ChallengeSource.NONE, OnListenFailure.APPLY_REST);
+        port = URI.create(rig.edge().siteAddresses().getFirst()).getPort();
     }
 
     @AfterEach
@@ -237,7 +239,7 @@ class ClientCertificatesIT {
                                                         + " $ssl_client_fingerprint",
                                                 "X-Cert",
                                                 "$ssl_client_escaped_cert")));
-        Site site = new Site(List.of(PRIVATE, OPEN), false, false, List.of(route));
+        Site site = new Site(List.of(PRIVATE, OPEN), false, false, List.of(route), HTTPS);
         rig.edge()
                 .replace(
                         new Routes(

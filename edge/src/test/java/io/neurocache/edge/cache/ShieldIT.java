@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.PeerSet.Peer;
 import io.neurocache.edge.cache.upstream.PeerSet.Place;
@@ -23,8 +24,8 @@ import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.tls.ChallengeSource;
-import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -33,7 +34,6 @@ import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
-import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -195,11 +195,16 @@ class ShieldIT {
         var listener =
                 new Listener(
                         new HostPort("127.0.0.1", 0), Listener.Scheme.HTTP, 8001, List.of(), true);
+        var site = new Site(List.of("b"), true, false, List.of(shieldedRule()), List.of(listener));
         front.edge()
-                .listenForSites(
-                        List.of(listener),
-                        ServerCertificates.of(TestCertificates.in(folder).ofHost("a")),
-                        ChallengeSource.NONE);
+                .serveSites(
+                        new Routes(
+                                new HostMap<>(Map.of("b", site)),
+                                List.of(shieldedRule()),
+                                List.of()),
+                        front.edge().certificates(),
+                        ChallengeSource.NONE,
+                        OnListenFailure.APPLY_REST);
         front.ask("GET", "a:8001", "/p");
         for (EdgeRig rig : rigs) {
             assertThat(rig.ask("GET", "a:8001", "/p")).endsWith("v1");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.AddressRange;
@@ -58,6 +59,7 @@ class SiteListenersIT {
     private EdgeRig rig;
     private int httpPort;
     private int httpsPort;
+    private List<Listener> listeners = List.of();
 
     @BeforeEach
     void start() throws IOException {
@@ -80,22 +82,26 @@ class SiteListenersIT {
 
     private Routes routes(boolean servesHttp, List<AddressRange> trustedProxies) {
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Site site = new Site(List.of(HOST), servesHttp, false, List.of(route));
+        Site site = new Site(List.of(HOST), servesHttp, false, List.of(route), listeners);
         return new Routes(new HostMap<>(Map.of(HOST, site)), List.of(), trustedProxies);
     }
 
     private List<String> listen(int publicPort) throws IOException {
         ServerCertificate certificate = TestCertificates.in(folder).ofHost(HOST);
-        return rig.edge()
-                .listenForSites(
-                        List.of(
-                                new Listener(ANY_PORT, Scheme.HTTP, 0, List.of(), true),
-                                new Listener(ANY_PORT, Scheme.HTTPS, publicPort, List.of(), true)),
+        listeners =
+                List.of(
+                        new Listener(ANY_PORT, Scheme.HTTP, 0, List.of(), true),
+                        new Listener(ANY_PORT, Scheme.HTTPS, publicPort, List.of(), true));
+        rig.edge()
+                .serveSites(
+                        routes(false, List.of()),
                         new ServerCertificates(
                                 certificate,
                                 new HostMap<>(Map.of(HOST, certificate)),
                                 new HostMap<>(Map.of())),
-                        host -> host.equals(HOST) ? "token.key" : "");
+                        host -> host.equals(HOST) ? "token.key" : "",
+                        OnListenFailure.APPLY_REST);
+        return rig.edge().siteAddresses();
     }
 
     private static String send(
@@ -143,7 +149,7 @@ class SiteListenersIT {
     @CsvSource({"*, 200", "localhost, 421", "example.com, 421"})
     void onlyTheDefaultSiteServesRequestsWithoutAHost(String host, int expected) throws Exception {
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Site site = new Site(List.of(host), true, false, List.of(route));
+        Site site = new Site(List.of(host), true, false, List.of(route), listeners);
         rig.edge()
                 .replaceRoutes(new Routes(new HostMap<>(Map.of(host, site)), List.of(), List.of()));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
@@ -204,7 +210,7 @@ class SiteListenersIT {
     void defaultSiteServesUnknownAndMissingNames(String name) throws Exception {
         ServerCertificate fallback = TestCertificates.in(folder).ofHost("default.test");
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Site site = new Site(List.of(HostMap.ANY), false, false, List.of(route));
+        Site site = new Site(List.of(HostMap.ANY), false, false, List.of(route), listeners);
         rig.edge()
                 .replace(
                         new Routes(new HostMap<>(Map.of(HostMap.ANY, site)), List.of(), List.of()),
@@ -246,7 +252,7 @@ class SiteListenersIT {
         Rule signed =
                 Rules.of(Glob.of("**"), List.of(origin.address()))
                         .with(RouteKey.SIGNED_URLS, new SignedUrls(List.of(key)));
-        Site site = new Site(List.of(HOST), false, false, List.of(signed));
+        Site site = new Site(List.of(HOST), false, false, List.of(signed), listeners);
         rig.edge()
                 .replaceRoutes(new Routes(new HostMap<>(Map.of(HOST, site)), List.of(), List.of()));
         String start = "/film/expires=99999999999";

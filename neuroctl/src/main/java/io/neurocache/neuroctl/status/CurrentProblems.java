@@ -32,7 +32,7 @@ record CurrentProblems(Health health) {
                     "page-personalized",
                     "reload-failed",
                     "rule-cannot-match",
-                    "restart-needed",
+                    "listen-failed",
                     "certificate-unusable",
                     "backup-failed",
                     "access-log-dropping",

@@ -114,10 +114,10 @@ public class HealthTest {
 
     @Test
     void configurationProblemsListAffectedNodes() {
-        Health.Node leader = reporting(1, "leader", 1, "restart-needed");
-        Health.Node other = reporting(2, "follower", 1, "restart-needed", "reload-failed");
+        Health.Node leader = reporting(1, "leader", 1, "listen-failed");
+        Health.Node other = reporting(2, "follower", 1, "listen-failed", "reload-failed");
         assertEquals(
-                List.of("n1, n2: restart-needed", "n2: reload-failed"),
+                List.of("n1, n2: listen-failed", "n2: reload-failed"),
                 messages(new Health(List.of(leader, other, up(3, "follower")))));
     }
 

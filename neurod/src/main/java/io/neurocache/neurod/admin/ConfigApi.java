@@ -11,6 +11,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
@@ -328,27 +329,27 @@ record ConfigApi(
         List<String> exposed =
                 hosts.stream()
                         .filter(after.sites().hosts()::contains)
-                        .filter(host -> !hasAllowList(after.sites().find(host)))
+                        .filter(host ->
+                                becomesPublic(before.sites().find(host), after.sites().find(host)))
                         .map(host -> host.equals(HostMap.ANY) ? "the default site" : host)
                         .sorted()
                         .toList();
-        if (!exposed.isEmpty() && !old.listeners().isEmpty() && !isPublic(old) && isPublic(next)) {
+        if (!exposed.isEmpty()) {
             warnings.add(
-                    "after a restart, other machines can also reach the sites that are only local"
-                            + " now (%s); remove those that must stay private"
+                    "other machines can then also reach the sites that are only local"
+                            + " now (%s); give those that must stay private their own listen"
                                     .formatted(String.join(", ", exposed)));
         }
         return warnings;
     }
 
-    private static boolean hasAllowList(@Nullable Site site) {
-        return site != null
-                && site.rules().stream()
-                        .anyMatch(rule -> rule.source().isSite() && rule.has(RouteKey.ALLOW));
-    }
-
-    private static boolean isPublic(Origins origins) {
-        return origins.listeners().stream().anyMatch(each -> !each.address().isLoopback());
+    private static boolean becomesPublic(@Nullable Site old, @Nullable Site next) {
+        return old != null
+                && next != null
+                && Listener.areLocal(old.listeners())
+                && next.listeners().stream().anyMatch(each -> !each.address().isLoopback())
+                && next.rules().stream()
+                        .noneMatch(rule -> rule.source().isSite() && rule.has(RouteKey.ALLOW));
     }
 
     private static List<OriginAddress> originsIn(Routes routes) {

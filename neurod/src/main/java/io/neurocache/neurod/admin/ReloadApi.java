@@ -72,7 +72,7 @@ public final class ReloadApi {
     /**
      * Tells the waiting clients that the new configuration is active.
      *
-     * @param unapplied the changes that are not in effect, such as a new listener or an unreadable
+     * @param unapplied the changes that are not in effect, such as a port in use or an unreadable
      *     certificate. If there are any, the status is 400, so that a script notices the failure.
      */
     public synchronized void succeeded(List<String> unapplied) {

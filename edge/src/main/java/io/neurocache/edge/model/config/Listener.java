@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostPort;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -41,5 +42,47 @@ public record Listener(
     public Listener {
         proxies = List.copyOf(proxies);
         http3 = http3 && scheme == Scheme.HTTPS && proxies.isEmpty();
+    }
+
+    /** Returns the listeners of all the given sites, each only once. */
+    public static List<Listener> ofAll(Collection<Site> sites) {
+        return sites.stream().flatMap(site -> site.listeners().stream()).distinct().toList();
+    }
+
+    /** Returns whether there are listeners, and only this machine can reach them. */
+    public static boolean areLocal(List<Listener> listeners) {
+        return !listeners.isEmpty()
+                && listeners.stream().allMatch(each -> each.address.isLoopback());
+    }
+
+    public boolean isHttps() {
+        return scheme == Scheme.HTTPS;
+    }
+
+    /**
+     * Returns whether every connection to the other listener is also meant for this one. A wildcard
+     * address covers all addresses on its port. Port 0 stands for a port of the listener's own.
+     */
+    public boolean covers(Listener other) {
+        if (address.port() != other.address.port() || scheme != other.scheme) {
+            return false;
+        }
+        return address.port() == 0
+                ? equals(other)
+                : address.equals(other.address) || address.isWildcard();
+    }
+
+    /** Returns whether two listeners need the same port on at least one address. */
+    public boolean overlaps(Listener other) {
+        return address.port() != 0
+                && address.port() == other.address.port()
+                && (address.equals(other.address)
+                        || address.isWildcard()
+                        || other.address.isWildcard());
+    }
+
+    /** Returns whether two listeners differ in nothing but their addresses. */
+    public boolean hasSettingsOf(Listener other) {
+        return other.equals(new Listener(other.address, scheme, publicPort, proxies, http3));
     }
 }

@@ -14,13 +14,48 @@ import java.util.Objects;
  * @param servesHttp whether plain http requests are served instead of being redirected to https
  * @param needsClientCertificate whether clients must present a TLS certificate
  * @param rules the rules in order of precedence, including a rule that matches every request
+ * @param listeners the listeners that serve the site, or an empty list if the node's own port does
  */
 public record Site(
-        List<String> hosts, boolean servesHttp, boolean needsClientCertificate, List<Rule> rules) {
+        List<String> hosts,
+        boolean servesHttp,
+        boolean needsClientCertificate,
+        List<Rule> rules,
+        List<Listener> listeners) {
     public Site {
         hosts = List.copyOf(hosts);
         rules = List.copyOf(rules);
+        listeners = List.copyOf(listeners);
         Check.argument(!hosts.isEmpty() && !rules.isEmpty(), "a site must have a host and a route");
+    }
+
+    /** Creates a site that is served on the node's own port. */
+    public Site(
+            List<String> hosts,
+            boolean servesHttp,
+            boolean needsClientCertificate,
+            List<Rule> rules) {
+        this(hosts, servesHttp, needsClientCertificate, rules, List.of());
+    }
+
+    /** Returns a copy of this site with other rules. */
+    public Site withRules(List<Rule> others) {
+        return new Site(hosts, servesHttp, needsClientCertificate, others, listeners);
+    }
+
+    /** Returns a copy of this site with other listeners. */
+    public Site withListeners(List<Listener> others) {
+        return new Site(hosts, servesHttp, needsClientCertificate, rules, others);
+    }
+
+    /** Returns whether the connections that a listener accepts may reach this site. */
+    public boolean isServedAt(Listener listener) {
+        for (int i = 0; i < listeners.size(); i++) {
+            if (listeners.get(i).covers(listener)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

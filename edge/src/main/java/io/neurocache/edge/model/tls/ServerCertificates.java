@@ -2,9 +2,11 @@ package io.neurocache.edge.model.tls;
 
 import io.neurocache.edge.http.address.HostMap;
 import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,18 @@ public record ServerCertificates(
      */
     public ServerCertificate unnamed() {
         return Objects.requireNonNullElse(sites == null ? null : sites.find(HostMap.ANY), own);
+    }
+
+    /** Returns a copy that knows only some of the hosts. */
+    public ServerCertificates only(Predicate<String> isKept) {
+        return new ServerCertificates(
+                own, sites == null ? null : only(sites, isKept), only(clientAuthorities, isKept));
+    }
+
+    private static <T> HostMap<T> only(HostMap<T> all, Predicate<String> isKept) {
+        Map<String, T> kept = new LinkedHashMap<>(all.byHost());
+        kept.keySet().removeIf(isKept.negate());
+        return new HostMap<>(kept);
     }
 
     /** Returns whether clients must present a certificate to connect to the given host. */

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
@@ -39,12 +40,16 @@ class OwnPortTest {
         return new Routes(new HostMap<>(Map.of(host, site)), List.of(), List.of());
     }
 
+    private static Routes withListeners(Routes routes) {
+        return routes.withSites(site -> site.withListeners(Listener.DEFAULTS));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {HOST, HostMap.ANY})
     void aSiteWithListenersIsServedOnlyToPeersAndOperators(String host) throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
                 VirtualEdge rig =
-                        VirtualEdge.start(folder, site(host, true, origin).withSiteListeners())) {
+                        VirtualEdge.start(folder, withListeners(site(host, true, origin)))) {
             assertThat(rig.ask("GET", HOST, "/a", TOKEN)).contains(PAGE);
             var request = new RequestHead("GET", "http", HOST, "/a", Fields.EMPTY);
             long route = rig.edge().routes().match(HOST, UrlPath.of("/a"), request).identity();
@@ -68,7 +73,7 @@ class OwnPortTest {
     void neverServesAnHttpsSiteInCleartext() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
                 VirtualEdge rig =
-                        VirtualEdge.start(folder, site(HOST, false, origin).withSiteListeners())) {
+                        VirtualEdge.start(folder, withListeners(site(HOST, false, origin)))) {
             assertThat(rig.ask("GET", HOST, "/a", TOKEN)).startsWith("HTTP/1.1 421");
         }
     }
@@ -115,9 +120,8 @@ class OwnPortTest {
                 VirtualEdge rig =
                         VirtualEdge.start(
                                 folder,
-                                site(HostMap.ANY, true, origin)
-                                        .withPrivateUploads()
-                                        .withSiteListeners())) {
+                                withListeners(site(HostMap.ANY, true, origin))
+                                        .withPrivateUploads())) {
             assertEquals(201, rig.send("PUT", "/cache/a", "secret").statusCode());
             String peer = rig.expectPeer(0).replace("page, ", "");
             for (String field : List.of(TOKEN, password, peer)) {

@@ -8,7 +8,9 @@ import static io.neurocache.neurod.common.config.SiteEditor.value;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.DirectorySettings;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
@@ -37,7 +40,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  *   <li>A new host starts as a copy of the saved site with the same origin, so that no name of an
  *       application lacks its access rules. When a site goes public or stops being public, the copy
  *       replaces the original.
- *   <li>A site that the command does not name never becomes reachable on a new address.
+ *   <li>The arguments set the listeners of the sites that they name. All other sites keep theirs.
  *   <li>A site with a new origin loses its preset and the settings that widen sharing, because they
  *       could leak the pages of another application.
  * </ul>
@@ -95,6 +98,7 @@ final class ArgumentMerger {
     private static final Set<String> NOT_FOR_DIRECTORY =
             names(RouteKey.all().stream().filter(DirectorySettings::ignores));
 
+    private final String original;
     private final SiteEditor saved;
     private final SiteEditor previous;
     private final SiteEditor arguments;
@@ -102,19 +106,12 @@ final class ArgumentMerger {
     private final List<String> dropped = new ArrayList<>();
 
     /**
-     * The result of a merge.
-     *
-     * @param text the new configuration, which has not been validated
-     * @param dropped one sentence for each group of settings that was removed
-     */
-    record Merged(String text, List<String> dropped) {}
-
-    /**
      * Prepares a merge.
      *
      * @param previous the previous arguments, or an empty string if there were none
      */
     ArgumentMerger(String saved, String previous, String arguments) {
+        this.original = saved;
         this.saved = new SiteEditor(RemovedSettings.strip(saved));
         this.file = this.saved;
         this.previous = new SiteEditor(previous);
@@ -126,11 +123,11 @@ final class ArgumentMerger {
     }
 
     /**
-     * Merges the arguments into the configuration.
+     * Merges the arguments into the configuration. The result has not been validated.
      *
      * @throws IllegalArgumentException if the saved configuration cannot be edited
      */
-    Merged merge() {
+    SiteArguments.Merge merge() {
         Optional<String> replaceable = replaceableHost();
         // All copies are made first, so that they have the settings and origins that were saved.
         Map<String, String> sources = new LinkedHashMap<>();
@@ -140,24 +137,18 @@ final class ArgumentMerger {
             file = withSite(host, source, replaceable.equals(Optional.of(source)));
         }
         replaceable.filter(sources::containsValue).ifPresent(this::removeReplacedSite);
+        Map<String, List<Listener>> listeners = new LinkedHashMap<>();
         sources.forEach((host, source) -> {
+            listeners.put(host, listenersFor(host, source));
             if (!source.isEmpty()) {
                 dropOutdatedSettings(host, source);
             }
             setNamedSettings(host);
         });
-        boolean hasOtherPublicSites =
-                !ListenerMerger.areLocal(saved)
-                        && saved.hosts().stream()
-                                .anyMatch(host ->
-                                        !isNamedBy(arguments, host)
-                                                && !isNamedBy(previous, host)
-                                                && !saved.hasLocalRestriction(host));
-        var listeners = new ListenerMerger(saved, previous, arguments);
-        file = listeners.merge(file, hasOtherPublicSites);
-        keepLocalSitesLocal(listeners);
-        mergeAcme(hasOtherPublicSites);
-        return new Merged(file.text(), List.copyOf(dropped));
+        List<String> others = file.hosts().stream().filter(host -> !isNamed(host)).toList();
+        setListeners(listeners, others);
+        mergeAcme(others);
+        return new SiteArguments.Merge(original, file.text(), List.copyOf(dropped));
     }
 
     /** Returns the host of the previous arguments whose site may go public or stop being public. */
@@ -176,7 +167,7 @@ final class ArgumentMerger {
 
     /** Returns the saved host whose settings a named host starts with, if there is one. */
     private Optional<String> sourceOf(String host, Optional<String> replaceable) {
-        if (saved.hosts().contains(host)) {
+        if (saved.hasHost(host)) {
             return Optional.of(host);
         }
         Predicate<String> hasNoSuccessor =
@@ -211,10 +202,9 @@ final class ArgumentMerger {
         }
     }
 
-    /** Returns whether a command names any host of the site that serves the given one. */
-    private boolean isNamedBy(SiteEditor command, String host) {
-        return command.hosts().contains(host)
-                || !Collections.disjoint(command.hosts(), saved.hostsOfSite(host));
+    /** Returns whether the arguments name any host of the site that serves the given one. */
+    private boolean isNamed(String host) {
+        return file.hostsOfSite(host).stream().anyMatch(arguments::hasHost);
     }
 
     /** Adding or removing one of several servers does not change the application. */
@@ -223,9 +213,9 @@ final class ArgumentMerger {
     }
 
     private static List<String> origins(SiteEditor editor, String host) {
-        return values(editor.expanded(host).settings(host), ORIGIN).stream()
-                .map(ArgumentMerger::normalized)
-                .toList();
+        Node site = editor.settings(host);
+        return (site instanceof MappingNode ? values(site, ORIGIN) : scalars(site))
+                .stream().map(ArgumentMerger::normalized).toList();
     }
 
     private static String normalized(String origin) {
@@ -247,14 +237,14 @@ final class ArgumentMerger {
             Predicate<String> isNamed = named::contains;
             note(host, dropForNewOrigin(host, isNamed), "because the origin has changed");
         }
-        // Plain HTTP was the only choice for as long as the node had no public ports.
+        // Plain HTTP was the only choice for as long as the site had no public ports.
         if (!named.contains(HTTP)
-                && ListenerMerger.areLocal(saved)
-                && !ListenerMerger.areLocal(arguments)
+                && Listener.areLocal(saved.listeners(former))
+                && !Listener.areLocal(arguments.defaultListeners())
                 && value(file.settings(host), HTTP).isPresent()) {
             file = file.withoutKey(file.settings(host), HTTP);
         }
-        if (!previous.hosts().contains(former)) {
+        if (!previous.hasHost(former)) {
             return;
         }
         Node options = previous.settings(former);
@@ -372,37 +362,69 @@ final class ArgumentMerger {
     }
 
     /**
-     * Restricts each site that the shared listeners would serve on an address that is not meant for
-     * it, and lifts that restriction from a site that the arguments publish. A site is meant for
-     * the saved addresses unless the arguments move it or point it to another origin.
+     * Chooses the listeners of a named host. These are the command's, together with those that the
+     * operator has added since the previous command, unless they would publish the site further.
+     *
+     * @param source the saved host whose settings it starts with, or an empty string
      */
-    private void keepLocalSitesLocal(ListenerMerger listeners) {
-        boolean wasPublic = !ListenerMerger.areLocal(saved);
-        boolean isPublic = !ListenerMerger.areLocal(file);
-        boolean publishes = isPublic && !ListenerMerger.reachesBeyond(file, arguments);
-        for (String host : file.hosts()) {
-            boolean isNamed = isNamedBy(arguments, host);
-            boolean isAsBefore =
-                    !isNamed
-                            || (listeners.argumentsAreUnchanged()
-                                    && isNamedBy(previous, host)
-                                    && saved.hosts().contains(host)
-                                    && !Collections.disjoint(
-                                            origins(saved, host), origins(file, host)));
-            if (isNamed && publishes) {
-                file = file.withoutLocalRestriction(host);
-            } else if (isAsBefore) {
-                file = file.keptOffNewAddresses(host, saved);
-            } else if (ListenerMerger.reachesBeyond(file, arguments)) {
-                file = file.withLocalRestriction(host);
-            }
+    private List<Listener> listenersFor(String host, String source) {
+        List<Listener> named = arguments.defaultListeners();
+        List<Listener> old = source.isEmpty() ? saved.defaultListeners() : saved.listeners(source);
+        List<Listener> former =
+                previous.hosts().isEmpty() ? List.of() : previous.defaultListeners();
+        if (host.equals(source)
+                && previous.hasHost(host)
+                && named.equals(former)
+                && hasSameOrigin(host, source)) {
+            return old;
         }
-        if (wasPublic && !isPublic && file.hosts().size() > arguments.hosts().size()) {
-            dropped.add("The public ports of all sites, because the command no longer opens them.");
+        List<Listener> added = old.stream().filter(each -> !former.contains(each)).toList();
+        // Without --listen, a public site uses the operator's own ports instead of 80 and 443.
+        if (named.equals(Listener.DEFAULTS)
+                && added.stream()
+                        .anyMatch(each -> each.isHttps() && !each.address().isLoopback())) {
+            return old;
         }
+        Stream<Listener> kept =
+                added.stream()
+                        .filter(each -> previous.hasHost(source) && !Listener.DEFAULTS.equals(old))
+                        .filter(each -> named.stream().noneMatch(each::overlaps))
+                        .filter(each -> isWithin(each.address(), named));
+        // The first listener provides the URL that the node prints.
+        return Stream.concat(named.stream().map(each -> withSavedSettings(each, old)), kept)
+                .distinct()
+                .toList();
     }
 
-    private void mergeAcme(boolean hasOtherPublicSites) {
+    /**
+     * Returns whether an address is local, or is one on which the given listeners accept clients.
+     */
+    private static boolean isWithin(HostPort address, List<Listener> listeners) {
+        return address.isLoopback()
+                || listeners.stream()
+                        .map(Listener::address)
+                        .anyMatch(each -> each.isWildcard() || each.host().equals(address.host()));
+    }
+
+    /** An argument names only an address, so settings such as public-port come from the file. */
+    private Listener withSavedSettings(Listener named, List<Listener> old) {
+        return Stream.concat(old.stream(), saved.defaultListeners().stream())
+                .filter(each ->
+                        each.scheme() == named.scheme() && each.address().equals(named.address()))
+                .findFirst()
+                .orElse(named);
+    }
+
+    /** Uses the top-level key unless that would move other sites. */
+    private void setListeners(Map<String, List<Listener>> byHost, List<String> others) {
+        if (others.stream()
+                .allMatch(host -> value(file.settings(host), ListenersReader.KEY).isPresent())) {
+            file = file.withDefaultListeners(byHost.values().iterator().next());
+        }
+        byHost.forEach((host, listeners) -> file = file.withListeners(host, listeners));
+    }
+
+    private void mergeAcme(List<String> others) {
         Node named = value(arguments.root(), ACME).orElse(null);
         Node root = file.root();
         if (named != null) {
@@ -413,10 +435,10 @@ final class ArgumentMerger {
                             details,
                             details.equals(root) ? ACME : "email",
                             arguments.source(named));
-        } else if (!hasOtherPublicSites
-                && !previous.hosts().isEmpty()
+        } else if (!previous.hosts().isEmpty()
                 && value(root, ACME).isPresent()
-                && values(root, ACME).equals(values(previous.root(), ACME))) {
+                && values(root, ACME).equals(values(previous.root(), ACME))
+                && others.stream().allMatch(host -> Listener.areLocal(file.listeners(host)))) {
             file = file.withoutKey(root, ACME);
             dropped.add(ACME + ", " + OMITTED + ".");
         }
@@ -430,12 +452,15 @@ final class ArgumentMerger {
         var file = new SiteEditor(configuration);
         var named = new SiteEditor(arguments);
         List<String> sentences = new ArrayList<>();
-        for (String host : named.hosts().stream().filter(file.hosts()::contains).toList()) {
+        for (String host : named.hosts().stream().filter(file::hasHost).toList()) {
             Node site = file.expanded(host).settings(host);
             Node given = named.settings(host);
             List<String> labels =
                     settingsOf(site).stream()
-                            .filter(key -> !(key.equals("allow") && file.hasLocalRestriction(host)))
+                            .filter(key ->
+                                    !key.equals(ListenersReader.KEY)
+                                            || !file.listeners(host)
+                                                    .equals(named.defaultListeners()))
                             .filter(key ->
                                     key.equals(ORIGIN)
                                             ? !origins(file, host).equals(origins(named, host))
@@ -450,19 +475,12 @@ final class ArgumentMerger {
             }
         }
         List<String> others = new ArrayList<>(file.hosts());
-        others.removeAll(named.hosts());
+        others.removeIf(named::hasHost);
         if (!others.isEmpty()) {
             sentences.add(
                     list(others)
                             + ", which the command does not name. To remove a site, run neuroctl"
                             + " site remove NAME.");
-        }
-        for (String host : file.hosts().stream().filter(file::hasLocalRestriction).toList()) {
-            sentences.add(
-                    "%s allows only this machine. To publish it, run neuroctl site set %s --unset allow."
-                            .formatted(
-                                    host.equals(HostMap.ANY) ? "The default site" : host,
-                                    host.startsWith(HostMap.ANY) ? "'" + host + "'" : host));
         }
         return sentences;
     }

@@ -23,8 +23,7 @@ record InitialOrigins(Origins origins, SiteArguments arguments) {
                         ? Origins.NONE
                         : OriginsFile.parse(CommandLineSites.FILE, given.text(), errors);
         List<Listener> listeners = own.listeners();
-        var arguments =
-                new SiteArguments(given.text(), listeners, given.isForLoneNode(), List.of());
+        var arguments = new SiteArguments(given.text(), listeners, given.isForLoneNode(), null);
         Path copy = dataDirectory.resolve(Settings.CLUSTER_ORIGINS);
         try {
             String recorded = SiteArguments.recorded(dataDirectory);
@@ -38,7 +37,7 @@ record InitialOrigins(Origins origins, SiteArguments arguments) {
                     var merged = new ArgumentMerger(saved, recorded, given.text()).merge();
                     return new InitialOrigins(
                             parseMerged(merged.text(), files, errors),
-                            new SiteArguments(given.text(), listeners, true, merged.dropped()));
+                            new SiteArguments(given.text(), listeners, true, merged));
                 }
             }
         } catch (IOException e) {

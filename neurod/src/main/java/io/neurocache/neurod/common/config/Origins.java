@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The contents of origins.yaml: the sites, the listeners that serve them, and the origin servers
  * behind them.
  *
- * @param listeners the public site listeners, which a reload cannot change
+ * @param listeners the listeners of all sites
  * @param certificates the certificate files, for the hosts that specify them
  * @param clientAuthorities the CA files for verifying clients, for the hosts that require client
  *     certificates
@@ -157,6 +157,9 @@ public record Origins(
         listeners.forEach(listener -> lines.add("listen " + line(listener)));
         for (Site site : routes.sites().values()) {
             lines.add("site " + String.join(", ", site.hosts()) + ":");
+            if (!site.listeners().equals(listeners)) {
+                site.listeners().forEach(listener -> lines.add("  listen " + line(listener)));
+            }
             site.hosts().stream()
                     .map(host -> "  certificate: " + certificate(host))
                     .distinct()
@@ -266,13 +269,5 @@ public record Origins(
                 + (listener.http3() ? ", http3" : "")
                 + (listener.publicPort() == 0 ? "" : ", public port " + listener.publicPort())
                 + (proxies == 0 ? "" : ", PROXY protocol from " + proxies + " ranges");
-    }
-
-    /**
-     * Returns the routes to use on a node that serves its sites on the configured {@link
-     * #listeners}.
-     */
-    public Routes routesWithListeners() {
-        return listeners.isEmpty() ? routes : routes.withSiteListeners();
     }
 }

@@ -116,11 +116,15 @@ public final class OriginsFile {
         if (Stream.of("sites", "origins", "private-uploads").noneMatch(mapping::has)) {
             mapping.addAtStart("missing key \"sites\"");
         }
-        SitesReader sites = new SitesReader();
+        List<Listener> defaultListeners = ListenersReader.read(mapping);
+        SitesReader sites = new SitesReader(defaultListeners);
         sites.read(mapping);
         HostMap<Site> byHost = new HostMap<>(sites.sites);
-        List<Listener> listeners = ListenersReader.read(mapping);
-        Acme acme = AcmeReader.read(mapping, sites, listeners);
+        List<Listener> listeners = ListenersReader.ofAll(mapping, byHost.values());
+        // The acme setting may outlast the last site.
+        Acme acme =
+                AcmeReader.read(
+                        mapping, sites, sites.sites.isEmpty() ? defaultListeners : listeners);
         int before = errors.count();
         List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
         List<Rule> routes =

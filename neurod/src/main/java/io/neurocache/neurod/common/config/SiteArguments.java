@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sites on the command line, such as {@code localhost:3000}.
@@ -22,16 +23,33 @@ import java.util.stream.Collectors;
  * @param text an equivalent origins.yaml, or an empty string if there are no site arguments
  * @param listeners the listeners that the arguments ask for
  * @param isForLoneNode whether the node is expected to be the only member of its cluster
- * @param dropped one sentence for each group of settings that the arguments have removed
+ * @param merge the result of merging the arguments at startup, or null if there was no need to
  */
 public record SiteArguments(
-        String text, List<Listener> listeners, boolean isForLoneNode, List<String> dropped) {
+        String text, List<Listener> listeners, boolean isForLoneNode, @Nullable Merge merge) {
     private static final String TEXT_FILE = "arguments";
     private static final String PATHS_FILE = "argument-paths";
 
+    /**
+     * The result of merging the arguments into a saved configuration.
+     *
+     * @param text the new configuration
+     * @param dropped one sentence for each group of settings that was removed
+     */
+    public record Merge(String saved, String text, List<String> dropped) {}
+
     public SiteArguments {
         listeners = List.copyOf(listeners);
-        dropped = List.copyOf(dropped);
+    }
+
+    /** Returns one sentence for each group of settings that the arguments have removed. */
+    public List<String> dropped() {
+        return merge == null ? List.of() : merge.dropped();
+    }
+
+    /** Returns whether the node has started with a merge that resulted in this configuration. */
+    public boolean wereMergedTo(String configuration) {
+        return merge != null && merge.text().equals(configuration);
     }
 
     /**
@@ -68,14 +86,17 @@ public record SiteArguments(
     }
 
     /**
-     * Returns a configuration into which these arguments have been merged. The result has not been
-     * validated.
+     * Returns a configuration into which these arguments have been merged. This is the one that the
+     * node has started with, unless its copy of the configuration was outdated or edited. In that
+     * case, the result has not been validated.
      *
      * @param recorded the previous arguments, or an empty string
      * @throws IllegalArgumentException if the saved configuration cannot be edited
      */
     public String mergeInto(String saved, String recorded) {
-        return new ArgumentMerger(saved, recorded, text).merge().text();
+        return merge != null && merge.saved().equals(saved)
+                ? merge.text()
+                : new ArgumentMerger(saved, recorded, text).merge().text();
     }
 
     /** Describes, in sentences, what a configuration has in addition to these arguments. */

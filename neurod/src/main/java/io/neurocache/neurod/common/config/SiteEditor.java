@@ -3,11 +3,15 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Listener;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,42 +29,51 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 /**
  * Adds, changes and removes sites in the text of an origins.yaml. It edits the text at the
  * positions that the parser reports, which preserves comments and formatting. Each edit returns a
- * new editor, and the caller must validate the final text.
+ * new editor, and the caller must validate the final text. An editor is confined to one thread.
  *
  * <p>If an edit is not possible, the method throws an {@link IllegalArgumentException} whose
  * message can be shown to the operator.
  */
-public record SiteEditor(String text) {
+public final class SiteEditor {
     private static final String SITES = "sites";
     private static final String ROUTES = "routes";
-    private static final String ALLOW = "allow";
-
-    /**
-     * The {@code allow} list that keeps a site local. Its unusual spelling of ::1 tells it from a
-     * list that an operator has written, which must never be removed automatically.
-     */
-    private static final List<String> LOCAL_CLIENTS = List.of("127.0.0.0/8", "0::0:1");
-
+    private static final String LISTEN = ListenersReader.KEY;
     private static final Pattern SETTING = Pattern.compile("([a-z][a-z0-9-]*)(\\+?)=(.*)");
+
+    private final String text;
+
+    // The text is parsed and indexed when it is first needed, and only once.
+    private boolean isParsed;
+    private @Nullable Node tree;
+    private @Nullable Map<String, NodeTuple> sitesByHost;
+
+    public SiteEditor(String text) {
+        this.text = text;
+    }
+
+    public String text() {
+        return text;
+    }
 
     /** Adds a site, written in the same YAML style as the existing sites. */
     public SiteEditor add(String host, String origin) {
         Check.argument(
-                !hosts().contains(host.toLowerCase(Locale.ROOT)),
+                !hasHost(host.toLowerCase(Locale.ROOT)),
                 "there is a site for " + host + " already; change that site instead");
         SiteEditor added = withSite(host, origin);
         // A redirect to HTTPS would lead nowhere.
-        return added.plainListeners().isPresent()
+        return added.plainListeners(added.root()).isPresent()
                 ? added.set(host, List.of(), "http=serve")
                 : added;
     }
 
-    /** Returns the listeners, if neither one of them nor a trusted proxy provides HTTPS. */
-    private Optional<SequenceNode> plainListeners() {
-        Node root = parse();
-        return root != null
-                        && value(root, "trusted-proxies").isEmpty()
-                        && value(root, "listen").orElse(root) instanceof SequenceNode all
+    /**
+     * Returns the {@code listen} list of the file or of a site, if neither one of its listeners nor
+     * a trusted proxy provides HTTPS.
+     */
+    private Optional<SequenceNode> plainListeners(Node owner) {
+        return value(root(), "trusted-proxies").isEmpty()
+                        && value(owner, LISTEN).orElse(owner) instanceof SequenceNode all
                         && !all.getValue().isEmpty()
                         && all.getValue().stream().noneMatch(each -> has(each, "https"))
                 ? Optional.of(all)
@@ -68,73 +81,56 @@ public record SiteEditor(String text) {
     }
 
     /**
-     * Adds listeners on ports 80 and 443 if the sites could otherwise only be reached over plain
-     * HTTP. The existing listeners stay, and the other sites are {@linkplain #keptOffNewAddresses
-     * kept off the new addresses}.
+     * Adds listeners on ports 80 and 443 for a site that could otherwise only be reached over plain
+     * HTTP. If they become default listeners, the other sites get the former default as their own
+     * {@code listen}, so that they stay where they are.
      *
-     * @param published a host of the site that is meant to become public, or an empty string. The
-     *     default site does not count, because it has no name for a certificate.
+     * @param published a host of the site that is meant to become public, or an empty string for
+     *     the sites that are added later. The default site does not count, because it has no name
+     *     for a certificate.
      */
     public SiteEditor withHttps(String published) {
-        SiteEditor file = withPublicPorts();
-        if (file.equals(this)) {
+        String host = published.toLowerCase(Locale.ROOT);
+        boolean isNamed = hasHost(host) && !host.equals(HostMap.ANY);
+        if (isNamed && has(settings(host), LISTEN)) {
+            return withPublicPorts(file -> file.settings(host));
+        }
+        if (!(parse() instanceof MappingNode root) || plainListeners(root).isEmpty()) {
             return this;
         }
-        List<String> exempt =
-                published.equals(HostMap.ANY)
-                        ? List.of()
-                        : hostsOfSite(published.toLowerCase(Locale.ROOT));
-        for (String host : hosts()) {
-            file = exempt.contains(host) ? file : file.keptOffNewAddresses(host, this);
+        String former = flow(value(root, LISTEN).orElseThrow());
+        // Editing from the end keeps the positions of the earlier sites valid.
+        SiteEditor mappings = this;
+        for (NodeTuple site : sites(root).reversed()) {
+            if (!(site.getValueNode() instanceof MappingNode)
+                    && !(isNamed && site.equals(site(host)))) {
+                mappings = mappings.expand(site, value(root, SITES).orElseThrow());
+            }
         }
-        return file;
-    }
-
-    /**
-     * Prevents this file's listeners from publishing a site as a side effect. A site that was on
-     * loopback gets an {@code allow} list, which locks nobody out. Any other address may be public
-     * or belong to a VPN, so the operator has to decide.
-     *
-     * @param before the file with the listeners that were chosen for the site
-     * @throws IllegalArgumentException if the operator has to decide
-     */
-    SiteEditor keptOffNewAddresses(String host, SiteEditor before) {
-        if (!ListenerMerger.reachesBeyond(this, before) || has(settings(host), ALLOW)) {
-            return this;
+        SiteEditor file = mappings;
+        for (NodeTuple site : sites(mappings.root()).reversed()) {
+            Node settings = site.getValueNode();
+            if (!has(settings, LISTEN) && !(isNamed && settings.equals(mappings.settings(host)))) {
+                file = file.withValue(settings, LISTEN, former);
+            }
         }
-        Check.argument(
-                ListenerMerger.areLocal(before),
-                "all sites share the listeners, so the site "
-                        + host
-                        + " would be served on a new address; give it an allow list first, or add"
-                        + " the address under listen with neuroctl config apply");
-        return withLocalRestriction(host);
+        return file.withPublicPorts(SiteEditor::root);
     }
 
-    /**
-     * Allows only this machine on a site, unless it has an {@code allow} list already. All sites
-     * share the listeners, so it would otherwise become public through those of other sites.
-     */
-    SiteEditor withLocalRestriction(String host) {
-        SiteEditor file = expanded(host);
-        String clients = LOCAL_CLIENTS.stream().map(SiteEditor::quoted).toList().toString();
-        return has(settings(host), ALLOW)
-                ? this
-                : file.withValue(file.settings(host), ALLOW, clients);
+    /** Returns a value in YAML's flow style. */
+    private String flow(Node value) {
+        return switch (value) {
+            case SequenceNode list -> list.getValue().stream().map(this::flow).toList().toString();
+            case MappingNode mapping ->
+                    mapping.getValue().stream()
+                            .map(each -> flow(each.getKeyNode()) + ": " + flow(each.getValueNode()))
+                            .collect(Collectors.joining(", ", "{ ", " }"));
+            default -> scalar(scalars(value).getFirst());
+        };
     }
 
-    boolean hasLocalRestriction(String host) {
-        return value(settings(host), ALLOW)
-                .filter(list -> scalars(list).equals(LOCAL_CLIENTS))
-                .isPresent();
-    }
-
-    SiteEditor withoutLocalRestriction(String host) {
-        return hasLocalRestriction(host) ? withoutKey(settings(host), ALLOW) : this;
-    }
-
-    private SiteEditor withPublicPorts() {
-        SequenceNode all = plainListeners().orElse(null);
+    private SiteEditor withPublicPorts(Function<SiteEditor, Node> owner) {
+        SequenceNode all = plainListeners(owner.apply(this)).orElse(null);
         if (all == null) {
             return this;
         }
@@ -144,7 +140,40 @@ public record SiteEditor(String text) {
                         .flatMap(address -> scalars(address).stream())
                         .anyMatch(address -> address.matches("(.*:)?80"));
         String listener = hasPort80 ? "{ https: 443 }" : "{ http: 80 }";
-        return insert(all, isFlow(all) ? listener : "- " + listener).withPublicPorts();
+        return insert(all, isFlow(all) ? listener : "- " + listener).withPublicPorts(owner);
+    }
+
+    /** Returns the listeners of the sites that have no {@code listen} of their own. */
+    List<Listener> defaultListeners() {
+        return parse() instanceof MappingNode root && has(root, LISTEN)
+                ? ListenersReader.parse(root)
+                : Listener.DEFAULTS;
+    }
+
+    /** Returns the listeners on which a site is served. */
+    List<Listener> listeners(String host) {
+        Node site = settings(host);
+        return has(site, LISTEN) ? ListenersReader.parse(site) : defaultListeners();
+    }
+
+    SiteEditor withDefaultListeners(List<Listener> listeners) {
+        if (listeners.equals(defaultListeners())) {
+            return this;
+        }
+        return listeners.equals(Listener.DEFAULTS)
+                ? withoutKey(root(), LISTEN)
+                : withValue(root(), LISTEN, ListenersReader.format(listeners));
+    }
+
+    /** Sets the listeners of a site that has been {@link #expanded}. */
+    SiteEditor withListeners(String host, List<Listener> listeners) {
+        Node site = settings(host);
+        if (has(site, LISTEN) && listeners.equals(defaultListeners())) {
+            return withoutKey(site, LISTEN);
+        }
+        return listeners.equals(listeners(host))
+                ? this
+                : withValue(site, LISTEN, ListenersReader.format(listeners));
     }
 
     SiteEditor withSite(String host, String origin) {
@@ -363,17 +392,29 @@ public record SiteEditor(String text) {
      * pair.
      */
     private NodeTuple site(String host) {
+        NodeTuple named = sitesByHost().get(host.toLowerCase(Locale.ROOT));
+        if (named != null && !host.isEmpty()) {
+            return named;
+        }
         List<NodeTuple> candidates = text.isBlank() ? List.of() : sites(root());
         if (candidates.size() == 1 && standsFor(host, candidates.getFirst())) {
             return candidates.getFirst();
         }
         Check.argument(!host.isEmpty(), "name the site; neuroctl site list shows the names");
-        return candidates.stream()
-                .filter(site ->
-                        scalars(site.getKeyNode()).stream().anyMatch(host::equalsIgnoreCase))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("no site is configured for the host " + host));
+        throw new IllegalArgumentException("no site is configured for the host " + host);
+    }
+
+    private Map<String, NodeTuple> sitesByHost() {
+        if (sitesByHost == null) {
+            Node root = text.isBlank() ? null : parse();
+            Map<String, NodeTuple> found = new LinkedHashMap<>();
+            for (NodeTuple site : root == null ? List.<NodeTuple>of() : sites(root)) {
+                scalars(site.getKeyNode())
+                        .forEach(host -> found.putIfAbsent(host.toLowerCase(Locale.ROOT), site));
+            }
+            sitesByHost = found;
+        }
+        return sitesByHost;
     }
 
     private static List<NodeTuple> sites(Node root) {
@@ -389,20 +430,19 @@ public record SiteEditor(String text) {
 
     /** Returns the hosts of all sites, in lower case. */
     List<String> hosts() {
-        Node root = text.isBlank() ? null : parse();
-        return (root == null ? Stream.<NodeTuple>empty() : sites(root).stream())
-                .flatMap(site -> scalars(site.getKeyNode()).stream())
-                .map(host -> host.toLowerCase(Locale.ROOT))
-                .toList();
+        return List.copyOf(sitesByHost().keySet());
+    }
+
+    /** Returns whether a site lists the given host, which must be in lower case. */
+    boolean hasHost(String host) {
+        return sitesByHost().containsKey(host);
     }
 
     /**
      * Returns all hosts of the site that serves the given one, or none if there is no such site.
      */
     List<String> hostsOfSite(String host) {
-        return hosts().contains(host)
-                ? List.copyOf(lowercase(scalars(site(host).getKeyNode())))
-                : List.of();
+        return hasHost(host) ? List.copyOf(lowercase(scalars(site(host).getKeyNode()))) : List.of();
     }
 
     /** Returns whether there is a site that serves this host and no other. */
@@ -464,7 +504,10 @@ public record SiteEditor(String text) {
 
     /** Turns {@code HOST: URL} into a mapping with the key {@code origin}. */
     private SiteEditor expand(NodeTuple site) {
-        Node sites = value(root(), SITES).orElseThrow();
+        return expand(site, value(root(), SITES).orElseThrow());
+    }
+
+    private SiteEditor expand(NodeTuple site, Node sites) {
         Check.argument(sites instanceof MappingNode, "the current origins.yaml is not valid");
         int from = text.indexOf(':', end(site.getKeyNode())) + 1;
         int to = end(site.getValueNode());
@@ -558,7 +601,11 @@ public record SiteEditor(String text) {
     }
 
     private @Nullable Node parse() {
-        return new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
+        if (!isParsed) {
+            tree = new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
+            isParsed = true;
+        }
+        return tree;
     }
 
     private SiteEditor insert(CollectionNode<?> into, String entry) {

@@ -7,6 +7,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.Flaw;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
@@ -37,6 +38,7 @@ final class SitesReader {
                     "hosts",
                     "share-hosts",
                     "preset",
+                    "listen",
                     "http",
                     "cert",
                     "key",
@@ -62,6 +64,12 @@ final class SitesReader {
     final Map<String, Path> clientAuthorities = new LinkedHashMap<>();
     final Set<String> recognizable = new HashSet<>();
     private final Map<String, Integer> firstLines = new HashMap<>();
+
+    private final List<Listener> defaultListeners;
+
+    SitesReader(List<Listener> defaultListeners) {
+        this.defaultListeners = defaultListeners;
+    }
 
     void read(YamlMapping file) {
         YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
@@ -106,7 +114,7 @@ final class SitesReader {
             Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, origins);
             rule = Buckets.OF_PROCESS.withAccess(rule, byHost, key);
             recognizable.addAll(hosts);
-            add(byHost, key, new Site(hosts, false, false, List.of(rule)));
+            add(byHost, key, new Site(hosts, false, false, List.of(rule), defaultListeners));
         }
     }
 
@@ -116,6 +124,7 @@ final class SitesReader {
             mapping.require("origin");
         }
         boolean servesHttp = mapping.string("http", Values.oneOf(Http.class)) == Http.SERVE;
+        List<Listener> listeners = ListenersReader.ofSite(mapping, defaultListeners);
         CertificateSource.Files files = certificate(mapping, hosts);
         Preset preset =
                 mapping.string("preset", Preset::parse, Optional.<Preset>empty()).orElse(null);
@@ -144,7 +153,7 @@ final class SitesReader {
         if (files != null) {
             hosts.forEach(host -> certificates.put(host, files));
         }
-        return new Site(hosts, servesHttp, clientAuthority != null, routes);
+        return new Site(hosts, servesHttp, clientAuthority != null, routes, listeners);
     }
 
     /** Finds the routes that require a host whose requests never reach their site. */

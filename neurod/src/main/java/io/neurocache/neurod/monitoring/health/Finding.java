@@ -74,7 +74,7 @@ record Finding(
         CERTIFICATE_UNUSABLE(Severity.WARNING, 0),
         RELOAD_FAILED(Severity.WARNING, 0),
         RULE_CANNOT_MATCH(Severity.ERROR, 0),
-        RESTART_NEEDED(Severity.WARNING, 0),
+        LISTEN_FAILED(Severity.ERROR, 0),
         BACKUP_FAILED(Severity.WARNING, 0),
         ACCESS_LOG_DROPPING(Severity.WARNING, 1);
 

@@ -117,7 +117,7 @@ public final class HealthMonitor {
     private final Interval slowChecks = new Interval();
 
     private volatile Reload reload = new Reload("", System.currentTimeMillis());
-    private volatile boolean needsRestart;
+    private volatile List<String> listenProblems = List.of();
     private volatile List<String> certificateProblems = List.of();
     private volatile List<String> rulesThatCannotMatch = List.of();
     private volatile boolean isOpen;
@@ -249,13 +249,15 @@ public final class HealthMonitor {
                                     + " still active."));
         }
         rules(findings, ended);
-        if (needsRestart) {
-            findings.add(
-                    Kind.RESTART_NEEDED.of(
-                            "The configured listeners have changed, which requires a restart.",
-                            "Restart this node."));
+        List<String> closed = listenProblems;
+        if (closed.isEmpty()) {
+            ended.add(Finding.id(Kind.LISTEN_FAILED, ""));
         } else {
-            ended.add(Finding.id(Kind.RESTART_NEEDED, ""));
+            findings.add(
+                    Kind.LISTEN_FAILED.of(
+                            "A site's port is not open: " + closed.getFirst() + ".",
+                            "Free the port or change the listen setting. The rest of the"
+                                    + " configuration is active."));
         }
         List<String> unusable = certificateProblems;
         if (unusable.isEmpty()) {
@@ -437,14 +439,13 @@ public final class HealthMonitor {
         return reload;
     }
 
-    /**
-     * Records a successful configuration reload.
-     *
-     * @param hasOtherListeners whether the new configuration changes the listeners, which requires
-     *     a restart
-     */
-    public void reloaded(boolean hasOtherListeners) {
-        needsRestart = hasOtherListeners;
+    /** Records an error message for each of the sites' ports that cannot be opened. */
+    public void listenersOpened(List<String> problems) {
+        listenProblems = problems;
+    }
+
+    /** Records a successful configuration reload. */
+    public void reloaded() {
         reload = new Reload("", System.currentTimeMillis());
     }
 

@@ -8,10 +8,13 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Listener.Scheme;
+import io.neurocache.edge.model.config.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +59,70 @@ final class ListenersReaderTest {
                                 List.of(AddressRange.parse("10.0.0.0/8")),
                                 false)),
                 OriginsFile.read(write(site + listen)).listeners());
+    }
+
+    @Test
+    void onlyTheListenersThatSitesUseAreOpened() throws Exception {
+        String own = "sites:\n  a: { origin: 81, listen: [{ http: '127.0.0.1:80' }] }\n";
+        Listener local =
+                new Listener(new HostPort("127.0.0.1", 80), Scheme.HTTP, 0, List.of(), false);
+        assertEquals(List.of(local), OriginsFile.read(write(own)).listeners());
+        assertEquals(List.of(), OriginsFile.read(write("sites: {}\nacme: a@b.org")).listeners());
+
+        Origins both = OriginsFile.read(write(own + "  b: 82\n"));
+
+        assertThat(both.routes().sites().values())
+                .map(Site::listeners)
+                .containsExactly(List.of(local), Listener.DEFAULTS);
+        assertThat(both.describe()).contains("  listen http 127.0.0.1:80");
+    }
+
+    @Test
+    void aRecognizedApplicationKeepsItsListeners() throws Exception {
+        Site site = OriginsFile.read(write("sites: { a: 81 }")).recognizableSites().getFirst();
+
+        assertEquals(Listener.DEFAULTS, Recognitions.NONE.applyTo(site).listeners());
+    }
+
+    @Test
+    void noCertificateIsOrderedForAPlainSiteBesideOthers() throws Exception {
+        String file =
+                """
+                acme: you@shop.org
+                sites:
+                  shop.org: 81
+                  draft.shop.org: { origin: 82, http: serve, listen: [{ http: "127.0.0.1:8088" }] }
+                """;
+
+        assertThat(Objects.requireNonNull(OriginsFile.read(write(file)).acme()).hosts())
+                .containsExactly("shop.org");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    [] | requires a listener
+                    [{ http: 443 }] | { https: 443 } of b and { http: 443 } of a share port 443
+                    [{ https: "10.0.0.5:443", http3: off }] | need the same scheme and settings
+                    """)
+    void rejectsListenersThatCannotWork(String listen, String error) throws Exception {
+        assertThat(errors("sites: { b: 82, a: { origin: 81, listen: " + listen + " } }"))
+                .singleElement()
+                .asString()
+                .contains(error);
+    }
+
+    @Test
+    void limitsTheNumberOfListeners() throws Exception {
+        List<String> listen =
+                IntStream.rangeClosed(0, ListenersReader.MAX_LISTENERS)
+                        .mapToObj(n -> "{ http: " + (8000 + n) + " }")
+                        .toList();
+
+        assertThat(errors("sites: { a: 81 }\nlisten: " + listen).getFirst())
+                .endsWith("101 different listeners, but at most 100 are allowed");
     }
 
     @ParameterizedTest

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Site;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +73,16 @@ class SiteArgumentsTest {
         return settings.origins().listeners().stream()
                 .map(each -> each.address().toString())
                 .toList();
+    }
+
+    private static List<String> listeners(Settings settings, String host) {
+        return site(settings, host).listeners().stream()
+                .map(each -> each.address().toString())
+                .toList();
+    }
+
+    private static Site site(Settings settings, String host) {
+        return Objects.requireNonNull(settings.origins().routes().sites().find(host));
     }
 
     static Stream<List<String>> threeCommands() {
@@ -252,13 +266,10 @@ class SiteArgumentsTest {
 
         Settings settings = start(LOCAL);
 
-        assertThat(listeners(settings))
-                .containsExactly("127.0.0.1:8088", "0.0.0.0:80", "0.0.0.0:443");
+        assertThat(listeners(settings, "localhost")).containsExactly("127.0.0.1:8088");
+        assertThat(listeners(settings, "a.example")).containsExactly("0.0.0.0:80", "0.0.0.0:443");
         assertThat(settings.origins().acme()).isNotNull();
-        assertThat(active).containsOnlyOnce("allow:");
-        assertThat(isOpenToStrangers(settings, "localhost")).isFalse();
-        assertThat(settings.arguments().keptIn(active).getLast())
-                .startsWith("The default site allows only this machine.");
+        assertThat(active).doesNotContain("allow");
 
         Settings published = start(PUBLIC);
         assertThat(isOpenToStrangers(published, "shop.example")).isTrue();
@@ -266,10 +277,9 @@ class SiteArgumentsTest {
     }
 
     private static boolean isOpenToStrangers(Settings settings, String host) {
-        return Objects.requireNonNull(settings.origins().routes().sites().find(host))
-                .rules()
-                .stream()
-                .noneMatch(rule -> rule.has(RouteKey.ALLOW));
+        Site site = site(settings, host);
+        return !Listener.areLocal(site.listeners())
+                && site.rules().stream().noneMatch(rule -> rule.has(RouteKey.ALLOW));
     }
 
     @ParameterizedTest
@@ -310,10 +320,9 @@ class SiteArgumentsTest {
         assertThat(Stream.of("localhost", "a.example", "b.example"))
                 .filteredOn(host -> isOpenToStrangers(settings, host))
                 .containsExactly("a.example");
-        Settings local = start(LOCAL);
-        assertThat(listeners(local)).containsExactly("127.0.0.1:8088");
-        assertThat(active).containsOnlyOnce("a.example");
-        assertThat(local.arguments().dropped().getFirst()).startsWith("The public ports");
+        assertThat(isOpenToStrangers(start(LOCAL), "a.example")).isTrue();
+        assertThat(listeners(start("a.example=localhost:4000 --listen 127.0.0.1:8443")))
+                .containsExactly("127.0.0.1:8088", "127.0.0.1:8443");
     }
 
     @Test
@@ -329,8 +338,7 @@ class SiteArgumentsTest {
     @CsvSource({
         "localhost, localhost:3000 --listen 0.0.0.0:9000, localhost:3000",
         "a.example, a.example=localhost:3000, a.example=localhost:3000 --listen 127.0.0.1:8443",
-        "localhost, a.example=localhost:3000, localhost:5000 --listen 10.0.0.5:8088",
-        "localhost, a.example=localhost:3000, localhost:5000;localhost:5000 --listen 10.0.0.5:8088",
+        "localhost, a.example=localhost:3000, localhost:5000 --listen 10.0.0.5:8088;localhost:5000",
         "a.example, a.example=localhost:3000, localhost:5000;a.example=localhost:3000 --listen"
                 + " 127.0.0.1:8443"
     })
@@ -349,35 +357,72 @@ class SiteArgumentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "127.0.0.1:8443, 0.0.0.0:443, false",
-        "10.0.0.5:8443, 10.0.0.5:9443, true",
-        "10.0.0.5:8443, 127.0.0.1:9443, true",
-        "0.0.0.0:8443, 203.0.113.7:443, true"
+        "127.0.0.1:8443, 0.0.0.0:443",
+        "10.0.0.5:8443, 10.0.0.5:9443",
+        "10.0.0.5:8443, 127.0.0.1:9443",
+        "10.0.0.5:443, 0.0.0.0:443",
+        "0.0.0.0:8443, 0.0.0.0:9443",
+        "203.0.113.7:443, 203.0.113.8:443"
     })
-    void aCommandDoesNotPublishOtherSitesOnNewAddresses(String first, String second, boolean isOpen)
-            throws Exception {
+    void aCommandSetsTheListenersOnlyOfItsOwnSites(String first, String second) throws Exception {
         start("wiki.example=localhost:4000 --listen " + first);
 
         Settings settings = start("shop.example=localhost:3000 --listen " + second);
 
-        assertThat(isOpenToStrangers(settings, "wiki.example")).isEqualTo(isOpen);
+        assertThat(listeners(settings, "wiki.example")).containsExactly(first);
+        assertThat(listeners(settings, "shop.example")).containsExactly(second);
+        assertThat(listeners(start("wiki.example=localhost:4000 --listen " + second)))
+                .containsExactly(second);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "10.0.0.5:8443, 0.0.0.0:443",
-        "10.0.0.5:8443, 203.0.113.7:443",
-        "203.0.113.7:443, 203.0.113.8:443"
-    })
-    void theOperatorDecidesWhetherARemoteSiteMovesToANewAddress(String first, String second)
-            throws Exception {
-        start("wiki.example=localhost:4000 --listen " + first);
-        String shop = "shop.example=localhost:3000 --listen " + second;
+    @Test
+    void aSiteThatAnAllowListKeptLocalStaysLocal() throws Exception {
+        start(LOCAL);
+        apply(
+                """
+                listen: [{ http: "127.0.0.1:8088" }, { http: 80 }, { https: 443 }]
+                sites:
+                  "*": { origin: "localhost:3000", http: serve, allow: ["127.0.0.0/8", "0::0:1"] }
+                  a.example: localhost:4000
+                """);
 
-        assertThatThrownBy(() -> read(shop))
-                .hasMessageContaining("wiki.example would be served on a new address");
-        assertThat(isOpenToStrangers(start("wiki.example=localhost:4000 " + shop), "wiki.example"))
-                .isTrue();
+        Settings restarted = start(LOCAL);
+        assertThat(listeners(restarted, "a.example")).hasSize(3);
+        assertThat(isOpenToStrangers(restarted, "localhost")).isFalse();
+        assertThat(isOpenToStrangers(start(PUBLIC), "shop.example")).isFalse();
+    }
+
+    @Test
+    void theMergeOfTheStartIsRepeatedOnlyIfTheCopyWasOutdated() throws Exception {
+        start(LOCAL);
+        String previous = SiteArguments.recorded(data);
+        set("", "ttl=1h");
+        Settings settings = read(PUBLIC);
+
+        assertThat(settings.arguments().mergeInto(active, previous))
+                .isSameAs(settings.origins().text());
+        set("", "deny=203.0.113.7");
+        assertThat(settings.arguments().mergeInto(active, previous))
+                .contains("deny", "shop.example");
+    }
+
+    @Test
+    void theWorkOfAMergeGrowsLinearlyWithTheSites() {
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        String arguments =
+                "sites: { new.example: { origin: 'localhost:1' } }\nlisten: [https: 8443]";
+        List<Long> allocated = new ArrayList<>();
+        for (int count : List.of(1, 100, 1000)) {
+            String saved =
+                    IntStream.range(0, count)
+                            .mapToObj(n -> "  s" + n + ".example: localhost:" + (2000 + n) + "\n")
+                            .collect(Collectors.joining("", "sites:\n", ""));
+            long before = threads.getCurrentThreadAllocatedBytes();
+            new ArgumentMerger(saved, "", arguments).merge();
+            allocated.add(threads.getCurrentThreadAllocatedBytes() - before);
+        }
+
+        assertThat(allocated.get(2)).isLessThan(20 * allocated.get(1));
     }
 
     @Test
@@ -391,7 +436,7 @@ class SiteArgumentsTest {
 
         Settings settings = start("shop.example=localhost:3001 --listen 203.0.113.7:443");
 
-        assertThat(isOpenToStrangers(settings, "shop.example")).isTrue();
+        assertThat(listeners(settings)).containsExactly("203.0.113.7:443", "203.0.113.7:80");
     }
 
     @Test
@@ -441,7 +486,8 @@ class SiteArgumentsTest {
             assertThat(listeners(settings)).contains("0.0.0.0:80", "0.0.0.0:443");
             assertThat(settings.origins().acme()).isNotNull();
             assertThat(isOpenToStrangers(settings, "docs.example")).isTrue();
-            assertThat(active.contains("allow")).isEqualTo(command.equals(LOCAL));
+            assertThat(listeners(settings).contains("127.0.0.1:8088"))
+                    .isEqualTo(command.equals(LOCAL));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.edge.model.config.Listener;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -270,7 +271,7 @@ class SiteEditorTest {
 
         SiteEditor withoutLifetime = file.unset("a", api, "ttl");
 
-        assertEquals(new SiteEditor(text).set("a", api, "deny=c"), withoutLifetime);
+        assertEquals(new SiteEditor(text).set("a", api, "deny=c").text(), withoutLifetime.text());
         assertEquals(text, withoutLifetime.unset("a", api, "deny").text());
         assertThatThrownBy(() -> file.unset("a", List.of(), "ttl"))
                 .hasMessageContaining("ttl is not set on the site itself");
@@ -289,9 +290,9 @@ class SiteEditorTest {
         "127.0.0.1:8088, '', '*,a,b,c'",
         "127.0.0.1:8088, B, '*,a'",
         "127.0.0.1:8088, *, '*,a,b,c'",
-        "0.0.0.0:8088, a, ''"
+        "0.0.0.0:8088, a, '*,b,c'"
     })
-    void publicPortsPublishOnlyTheChosenSite(String address, String chosen, String restricted) {
+    void publicPortsPublishOnlyTheChosenSite(String address, String chosen, String unchanged) {
         String text =
                 """
                 listen: [{ http: '%s' }]
@@ -301,21 +302,42 @@ class SiteEditorTest {
 
         SiteEditor edited = new SiteEditor(text).withHttps(chosen);
 
-        assertThat(edited.hosts().stream().filter(edited::hasLocalRestriction))
-                .containsExactlyElementsOf(
-                        restricted.isEmpty() ? List.of() : List.of(restricted.split(",", -1)));
+        List<Listener> before = new SiteEditor(text).defaultListeners();
+        assertThat(edited.hosts().stream().filter(host -> edited.listeners(host).equals(before)))
+                .containsExactly(unchanged.split(",", -1));
+        assertThat(edited.defaultListeners()).containsAll(Listener.DEFAULTS);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"10.0.0.5:8088", "203.0.113.7:8088"})
-    void publicPortsNeitherPublishNorCloseASiteOnOneAddress(String address) {
-        var file = new SiteEditor("listen: [{ http: '" + address + "' }]\nsites: { a: 81, b: 82 }");
+    @Test
+    void theOtherSitesKeepTheirListenersWithAllSettings() {
+        var file =
+                new SiteEditor(
+                        """
+                        listen:
+                          - http: 10.0.0.5:8088
+                            proxy-protocol: [10.0.0.1]
+                        sites:
+                          a: b:81 # Internal
+                          b: { origin: "b:82", listen: [{ http: 81 }] }
+                          c: b:83
+                          d: b:84
+                        """);
 
-        assertThatThrownBy(() -> file.withHttps("a"))
-                .hasMessageContaining("b would be served on a new address");
-        assertThat(file.set("b", List.of(), "allow=10.0.0.0/8").withHttps("a").text())
-                .contains("https: 443")
-                .doesNotContain("127.0.0.0/8");
+        SiteEditor edited = file.withHttps("c");
+
+        assertThat(List.of("a", "b", "d"))
+                .allMatch(host -> edited.listeners(host).equals(file.listeners(host)));
+        assertThat(edited.listeners("c")).containsAll(Listener.DEFAULTS);
+        assertThat(edited.text()).contains("# Internal").doesNotContain("allow");
+    }
+
+    @Test
+    void aSiteWithItsOwnListenersGetsThePublicPortsThere() {
+        assertEquals(
+                "sites: { a: { listen: [{ http: 80 }, { https: 443 }] }, b: c }",
+                new SiteEditor("sites: { a: { listen: [{ http: 80 }] }, b: c }")
+                        .withHttps("a")
+                        .text());
     }
 
     @ParameterizedTest
