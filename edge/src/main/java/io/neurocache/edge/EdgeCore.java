@@ -159,8 +159,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** The ports at which visitors reach the sites that have listeners. */
     private volatile List<Integer> publicPorts = List.of();
 
-    /** Whether there is a site without listeners, or no site at all. */
-    private volatile boolean servesAtOwnPort = true;
+    private volatile boolean hasSiteWithoutListeners;
 
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
@@ -432,9 +431,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // Update access control first. The node must stop trusting browsers on a host before a new
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
-        Collection<Site> sites = next.sites().values();
-        servesAtOwnPort =
-                sites.isEmpty() || sites.stream().anyMatch(site -> site.listeners().isEmpty());
+        hasSiteWithoutListeners =
+                next.sites().values().stream().anyMatch(site -> site.listeners().isEmpty());
         learnedCookies().configure(next);
         var local = new LocalState(traffic::series, learnedCookies());
         Routes previous =
@@ -542,7 +540,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns the listeners of a host's site, or none if the node's own port serves the host. */
     List<Listener> listenersOf(String host) {
         Site site = routes().sites().find(host);
-        return site == null ? List.of() : site.listeners();
+        return site == null || publicPorts.isEmpty() ? List.of() : site.listeners();
     }
 
     /**
@@ -612,6 +610,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // If a site has no dedicated listeners, clients connect to the nodes' own ports.
         // Include every node's port, because any node may cache a page that was requested from
         // another node.
+        boolean servesAtOwnPort = publicPorts.isEmpty() || hasSiteWithoutListeners;
         List<Integer> ports =
                 servesAtOwnPort
                         ? Stream.of(publicPorts, ownPort, upstreams.peerPorts())
@@ -740,7 +739,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Replaces the set of peers that this node may fetch from on a cache miss. */
     public void replacePeers(PeerSet peerSet) {
         upstreams.replacePeers(peerSet);
-        if (servesAtOwnPort) {
+        if (!routes().sitesHaveListeners() || hasSiteWithoutListeners) {
             // A page that this node fetches for a peer is stored under that peer's port, so purges
             // must match the peers' ports too.
             keyRules.rememberPorts(names().ports(), inspections);

@@ -100,7 +100,10 @@ final class SiteServers {
         HttpServer server = open.get(listener);
         if (server == null) {
             List<HttpServer> overlapping =
-                    open.keySet().stream().filter(listener::overlaps).map(open::get).toList();
+                    open.entrySet().stream()
+                            .filter(each -> listener.overlaps(each.getKey()))
+                            .map(Map.Entry::getValue)
+                            .toList();
             ServerCertificates tls = listener.isHttps() ? plan.certificatesAt(listener) : null;
             server = binder.bind(listener, tls, overlapping);
             open.put(listener, server);

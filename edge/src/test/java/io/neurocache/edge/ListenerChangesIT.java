@@ -9,14 +9,21 @@ import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Listener.Scheme;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.tls.ChallengeSource;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
+import io.neurocache.edge.server.HttpServer;
+import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.ListenException;
+import io.neurocache.edge.server.ServerOptions;
+import io.neurocache.edge.server.limits.ServerLimits;
+import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -36,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -109,7 +117,7 @@ class ListenerChangesIT {
         var all = new HostMap<>(byHost);
         return rig.edge()
                 .serveSites(
-                        new Routes(all, List.of(), List.of()),
+                        new Routes(all, List.of(), List.of()).withSiteListeners(),
                         new ServerCertificates(
                                 certificate, all.map(_ -> certificate), new HostMap<>(Map.of())),
                         host -> host.equals(SHOP) ? "token.key" : "",
@@ -233,6 +241,45 @@ class ListenerChangesIT {
             slowResponse.complete(null);
             assertThat(response(slow)).startsWith("HTTP/1.1 200").endsWith("page");
         }
+    }
+
+    @Test
+    void aRequestOnAClosedPortIsAbortedAtTheDeadline() throws IOException {
+        var now = new AtomicLong();
+        try (IoThreads threads = IoThreads.start(IoThreads.Transport.BEST, 1)) {
+            SiteServers.Binder neverResponds =
+                    (listener, _, _) ->
+                            HttpServer.start(
+                                    options(listener), threads, _ -> slowRequest.complete(null));
+            var servers = new SiteServers(neverResponds, now::get);
+            var certificates = ServerCertificates.of(certificate);
+            var sites = new HostMap<>(Map.of(SHOP, site(SHOP, http(first))));
+            var none = new SiteServers.Plan(Routes.NONE, certificates);
+            servers.bind(
+                    new SiteServers.Plan(new Routes(sites, List.of(), List.of()), certificates));
+            try (Socket _ = send(new Socket(LOOPBACK, first), "GET /", SHOP)) {
+                Await.until(slowRequest::isDone, () -> "the request arrives");
+                servers.start(none);
+
+                now.set(SiteServers.MAX_DRAIN_TIME.toNanos() - 1);
+                servers.bind(none);
+                assertThat(servers.all()).hasSize(1);
+                now.incrementAndGet();
+                servers.bind(none);
+                assertThat(servers.all()).isEmpty();
+            }
+        }
+    }
+
+    private ServerOptions options(Listener listener) {
+        return new ServerOptions(
+                listener,
+                null,
+                ServerLimits.of(Limits.DEFAULTS),
+                ServerTimeouts.of(Limits.DEFAULTS),
+                rig.edge().traffic(),
+                ChallengeSource.NONE,
+                System::nanoTime);
     }
 
     @Test

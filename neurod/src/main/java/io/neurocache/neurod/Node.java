@@ -221,7 +221,10 @@ final class Node implements AutoCloseable {
     private void listen(Origins origins, ServerCertificate certificate, Closers open)
             throws IOException {
 
-        edge.listen(wasConfigured ? origins.routes() : Routes.PENDING, certificate, operators);
+        edge.listen(
+                wasConfigured ? origins.routesWithListeners() : Routes.PENDING,
+                certificate,
+                operators);
         reserveLocalhost(open);
     }
 

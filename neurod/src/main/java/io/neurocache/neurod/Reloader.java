@@ -541,7 +541,7 @@ final class Reloader {
             Origins configured, ServerCertificates nextCertificates, PortSecurity security)
             throws IOException {
         Origins next = node.applications.applyTo(configured);
-        Routes routes = next.routes();
+        Routes routes = next.routesWithListeners();
         Map<Listener, ListenException> failures = Map.of();
         if (isOpen) {
             failures = serve(routes, nextCertificates);
@@ -614,7 +614,7 @@ final class Reloader {
         }
         Map<Listener, ListenException> failures;
         try {
-            failures = serve(origins.routes(), certificates);
+            failures = serve(origins.routesWithListeners(), certificates);
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }

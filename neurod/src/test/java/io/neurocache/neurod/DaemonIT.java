@@ -1183,13 +1183,11 @@ final class DaemonIT {
     }
 
     @Test
-    void explainsHowToBindPrivilegedPorts() throws Exception {
+    void explainsHowToBindPrivilegedPorts() {
         InetSocketAddress https = new InetSocketAddress("0.0.0.0", 443);
-        Daemon daemon =
-                daemon((_, _, _, _, _) -> {
-                    throw new ListenException("TCP", https, new BindException("Permission denied"));
-                });
-        StartException exception = assertThrows(StartException.class, daemon::run);
+        StartException exception =
+                BindErrors.ofSite(
+                        new ListenException("TCP", https, new BindException("Permission denied")));
 
         assertEquals("cannot listen on 0.0.0.0:443: permission denied", exception.getMessage());
         String hint = exception.hint();

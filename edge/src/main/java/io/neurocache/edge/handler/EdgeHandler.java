@@ -413,7 +413,7 @@ public final class EdgeHandler implements ExchangeHandler {
     private void handlePageAtOwnPort(Exchange exchange, UrlPath path) {
         RequestHead request = exchange.request();
         Routes active = routes.get();
-        Site site = active.sites().find(request.authority());
+        Site site = active.sitesHaveListeners() ? active.sites().find(request.authority()) : null;
         if (site == null
                 || site.listeners().isEmpty()
                 || PurgeMethod.matches(request)

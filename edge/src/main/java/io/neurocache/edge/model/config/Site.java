@@ -43,11 +43,6 @@ public record Site(
         return new Site(hosts, servesHttp, needsClientCertificate, others, listeners);
     }
 
-    /** Returns a copy of this site with other listeners. */
-    public Site withListeners(List<Listener> others) {
-        return new Site(hosts, servesHttp, needsClientCertificate, rules, others);
-    }
-
     /** Returns whether the connections that a listener accepts may reach this site. */
     public boolean isServedAt(Listener listener) {
         for (int i = 0; i < listeners.size(); i++) {

@@ -41,7 +41,14 @@ class OwnPortTest {
     }
 
     private static Routes withListeners(Routes routes) {
-        return routes.withSites(site -> site.withListeners(Listener.DEFAULTS));
+        return routes.withSites(site ->
+                        new Site(
+                                site.hosts(),
+                                site.servesHttp(),
+                                false,
+                                site.rules(),
+                                Listener.DEFAULTS))
+                .withSiteListeners();
     }
 
     @ParameterizedTest

@@ -270,4 +270,12 @@ public record Origins(
                 + (listener.publicPort() == 0 ? "" : ", public port " + listener.publicPort())
                 + (proxies == 0 ? "" : ", PROXY protocol from " + proxies + " ranges");
     }
+
+    /**
+     * Returns the routes to use on a node that serves its sites on the configured {@link
+     * #listeners}.
+     */
+    public Routes routesWithListeners() {
+        return listeners.isEmpty() ? routes : routes.withSiteListeners();
+    }
 }
