@@ -64,6 +64,7 @@ final class SiteServers {
         }
     }
 
+    /** A server whose port is closed, and whose requests may finish until a deadline. */
     private record Draining(Listener listener, HttpServer server, long deadlineNanos) {}
 
     SiteServers(Binder binder, LongSupplier nanoTime) {

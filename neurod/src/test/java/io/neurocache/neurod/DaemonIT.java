@@ -452,6 +452,11 @@ final class DaemonIT {
         }
     }
 
+    private void awaitPortInUse(Running running) {
+        Supplier<String> problems = () -> running.node.metrics.health().problems().toString();
+        Await.until(() -> problems.get().contains("address already in use"), problems);
+    }
+
     private static int statusAt(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(TestTimeouts.MILLIS);
@@ -505,23 +510,13 @@ final class DaemonIT {
                         .formatted(taken.getLocalPort());
         try {
             try (Running first = startWithClusterConfig(site)) {
-                assertThat(first.awaitReloadError()).contains("address already in use");
+                awaitPortInUse(first);
             }
             try (Running again = start()) {
-                assertThat(again.awaitReloadError()).contains("address already in use");
+                awaitPortInUse(again);
                 assertEquals(503, again.health());
-                Await.until(
-                        () ->
-                                again.node
-                                        .metrics
-                                        .health()
-                                        .problems()
-                                        .toString()
-                                        .contains("cannot serve its sites"),
-                        log.list::toString);
 
                 taken.close();
-                again.daemon.requestReload();
 
                 Await.until(() -> again.health() == 200, log.list::toString);
                 again.awaitReport(1, "");
