@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The contents of origins.yaml: the sites, the listeners that serve them, and the origin servers
  * behind them.
  *
- * @param listeners the public site listeners, which a reload cannot change
+ * @param listeners the listeners of all sites
  * @param certificates the certificate files, for the hosts that specify them
  * @param clientAuthorities the CA files for verifying clients, for the hosts that require client
  *     certificates
@@ -161,6 +161,9 @@ public record Origins(
         listeners.forEach(listener -> lines.add("listen " + line(listener)));
         for (Site site : routes.sites().values()) {
             lines.add("site " + String.join(", ", site.hosts()) + ":");
+            if (!site.listeners().equals(listeners)) {
+                site.listeners().forEach(listener -> lines.add("  listen " + line(listener)));
+            }
             site.hosts().stream()
                     .map(host -> "  certificate: " + certificate(host))
                     .distinct()

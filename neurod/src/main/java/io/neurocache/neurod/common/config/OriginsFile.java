@@ -120,11 +120,15 @@ public final class OriginsFile {
         if (Stream.of("sites", "origins", "private-uploads").noneMatch(mapping::has)) {
             mapping.addAtStart("missing key \"sites\"");
         }
-        SitesReader sites = new SitesReader(mapping);
+        List<Listener> defaultListeners = ListenersReader.read(mapping);
+        SitesReader sites = new SitesReader(mapping, defaultListeners);
         sites.read(mapping);
         HostMap<Site> byHost = new HostMap<>(sites.sites);
-        List<Listener> listeners = ListenersReader.read(mapping);
-        Acme acme = AcmeReader.read(mapping, sites, listeners);
+        List<Listener> listeners = ListenersReader.ofAll(mapping, byHost.values());
+        // The acme setting may outlast the last site.
+        Acme acme =
+                AcmeReader.read(
+                        mapping, sites, sites.sites.isEmpty() ? defaultListeners : listeners);
         int before = errors.count();
         List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
         sites.defaults.startSite("the list \"origins\"");

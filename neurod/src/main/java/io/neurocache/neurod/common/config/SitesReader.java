@@ -7,6 +7,7 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Flaw;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
@@ -37,6 +38,7 @@ final class SitesReader {
                     "hosts",
                     "share-hosts",
                     "preset",
+                    "listen",
                     "http",
                     "cert",
                     "key",
@@ -67,8 +69,10 @@ final class SitesReader {
     private final Map<CertificateSource.Files, ServerCertificate> checked = new HashMap<>();
 
     final SiteDefaults defaults;
+    private final List<Listener> defaultListeners;
 
-    SitesReader(YamlMapping file) {
+    SitesReader(YamlMapping file, List<Listener> defaultListeners) {
+        this.defaultListeners = defaultListeners;
         defaults = new SiteDefaults(file, reader);
     }
 
@@ -140,6 +144,7 @@ final class SitesReader {
         boolean servesHttp =
                 defaults.sourceOf("http", mapping).string("http", Values.oneOf(Http.class))
                         == Http.SERVE;
+        List<Listener> listeners = ListenersReader.ofSite(mapping, defaultListeners);
         CertificateSource.Files files = certificate(mapping, hosts);
         YamlMapping ofPreset = defaults.sourceOf("preset", mapping);
         Preset preset =
@@ -162,7 +167,7 @@ final class SitesReader {
         if (files != null) {
             hosts.forEach(host -> certificates.put(host, files));
         }
-        return new Site(hosts, servesHttp, needsClientCertificate, routes);
+        return new Site(hosts, servesHttp, needsClientCertificate, routes, listeners);
     }
 
     /** Returns whether a site has a {@code client-ca} with which it can verify its clients. */
