@@ -429,6 +429,7 @@ public final class Daemon {
                 if (request == Request.RELOAD || node.operators.reloads().take()) {
                     systemd.reloading();
                     reloader.reload();
+                    node.certificateManager.retryFailedOrders();
                     systemd.ready(status(reloader));
                 } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();

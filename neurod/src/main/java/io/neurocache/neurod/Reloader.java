@@ -1,5 +1,8 @@
 package io.neurocache.neurod;
 
+import java.util.Set;
+import java.util.HashSet;
+import io.neurocache.neurod.common.config.SiteFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
@@ -136,6 +139,7 @@ final class Reloader {
         this.startupSettings = settings.readStartupSettings();
         this.origins = node.applications.applyTo(settings.origins());
         this.certificates = certificates;
+        origins.files().problems().forEach(problem -> LOG.warn("{}", problem));
         gate.follow(() -> {
             node.refreshShared();
             onChange.run();
@@ -287,11 +291,18 @@ final class Reloader {
                                 + " configuration",
                         settings.clusterOrigins());
             }
+            SiteFiles earlierFiles = origins.files();
+            Set<String> inherited = new HashSet<>(certificateProblems);
             storeAndActivate(next, settings.readSecurity());
+            // One site's broken file must not make the changes of all other sites fail.
+            inherited.addAll(next.files().problems());
+            next.files().problemsSince(earlierFiles).forEach(inherited::remove);
             // If the sites are not being served yet, the outcome is reported later, after the
             // attempt to bind their listeners.
             if (isOpen()) {
-                report(String.join("; ", unappliedChanges()));
+                List<String> unapplied = unappliedChanges();
+                unapplied.removeIf(inherited::contains);
+                report(String.join("; ", unapplied));
             }
             LOG.info("using version {} of the cluster's origins.yaml", shared.number());
             return;
@@ -417,10 +428,11 @@ final class Reloader {
 
     /**
      * Describes the changes that have not taken effect even though the configuration has been
-     * activated. Every command that changes the configuration fails unless this list is empty.
+     * activated. A reload fails unless this list is empty.
      */
     private List<String> unappliedChanges() throws IOException {
         List<String> changes = new ArrayList<>(certificateProblems);
+        changes.addAll(origins.files().problems());
         changes.addAll(listenProblems);
         if (!settings.readStartupSettings().equals(startupSettings)) {
             changes.add("restart the node to use the new limits and timing in nodes.yaml");
@@ -541,7 +553,7 @@ final class Reloader {
         if (isOpen) {
             failures = serve(routes, nextCertificates);
         } else {
-            node.edge.replace(node.wasConfigured ? routes : Routes.PENDING, nextCertificates);
+            node.edge.replace(node.mayUseOwnCopy() ? routes : Routes.PENDING, nextCertificates);
         }
         origins = next;
         certificates = nextCertificates;
@@ -604,7 +616,7 @@ final class Reloader {
             return;
         }
         boolean isCurrent = hasFollowed && activeVersion == shared.number();
-        if (!isCurrent && !node.wasConfigured) {
+        if (!isCurrent && !node.mayUseOwnCopy()) {
             return;
         }
         Map<Listener, ListenException> failures;

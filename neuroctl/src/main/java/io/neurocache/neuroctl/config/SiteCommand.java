@@ -28,7 +28,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
     @Command(
             name = "site add",
             header = "Add a website and serve it on ports 80 and 443 of every node.",
-            footer = "neuroctl site add example.com http://10.0.0.5:3000 --acme you@example.com")
+            footer = "neuroctl site add shop.example http://10.0.0.5:3000 --acme you@example.com")
     @Action.Timeout("30s")
     final class Add implements SiteCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "Host name of the site.")

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply.MissingCertificate;
-import io.neurocache.edge.Edge;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
@@ -10,7 +9,7 @@ import io.neurocache.neurod.common.config.Origins;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a host has no certificate that browsers trust, and what to do about it. */
-record CertificateAdvice(Origins origins, Edge edge) {
+record CertificateAdvice(Origins origins) {
     /**
      * Returns the first thing that keeps a host from having a trusted certificate, or null if it
      * needs none. That is the case if it is served over plain HTTP or a proxy provides HTTPS.
@@ -20,23 +19,16 @@ record CertificateAdvice(Origins origins, Edge edge) {
     @Nullable MissingCertificate of(Site site, String host, String failure) {
         Acme acme = origins.acme();
         boolean isOrdered = acme != null && acme.hosts().contains(host);
-        boolean hasHttps =
-                origins.listeners().stream()
-                        .anyMatch(each -> each.scheme() == Listener.Scheme.HTTPS);
-        boolean hasProxy = origins.listeners().isEmpty() || origins.routes().hasTrustedProxies();
+        boolean hasHttps = site.listeners().stream().anyMatch(Listener::isHttps);
+        boolean hasProxy = site.listeners().isEmpty() || origins.routes().hasTrustedProxies();
         if ((site.servesHttp() && failure.isEmpty()) || (!hasHttps && hasProxy)) {
             return null;
         }
         if (!hasHttps) {
             return new MissingCertificate(
-                    "The node has no listener for HTTPS.",
+                    "The site has no listener for HTTPS.",
                     "Change the site to use an automatic certificate or plain HTTP, or add"
-                            + " { https: 443 } to the listen setting.");
-        }
-        if (!edge.homePage("localhost", /* prefersHttp= */ false).startsWith("https:")) {
-            return new MissingCertificate(
-                    "The node has not opened its port for HTTPS yet.",
-                    "Restart the node, so that it uses the new listeners.");
+                            + " { https: 443 } to its listen setting.");
         }
         return acme != null && isOrdered ? ofOrder(acme, host, failure) : withoutOrder(host);
     }

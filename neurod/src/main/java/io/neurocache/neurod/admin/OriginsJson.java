@@ -84,7 +84,7 @@ final class OriginsJson {
                 expires,
                 application(origins.routes(), host),
                 settings(origins, site),
-                expires == 0 ? new CertificateAdvice(origins, edge).of(site, host, failure) : null);
+                expires == 0 ? new CertificateAdvice(origins).of(site, host, failure) : null);
     }
 
     private static AdminReply.SiteSettings settings(Origins origins, Site site) {

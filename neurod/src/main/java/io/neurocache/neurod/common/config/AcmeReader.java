@@ -69,6 +69,10 @@ final class AcmeReader {
         }
         HostMap<CertificateSource.Files> certificates = new HostMap<>(sites.certificates);
         Map<String, Site> hosts = new HashMap<>(new HostMap<>(sites.sites).byHost());
+        // A site that stays on plain HTTP beside others, such as a local one, needs no certificate.
+        if (listeners.stream().anyMatch(Listener::isHttps)) {
+            hosts.values().removeIf(site -> site.listeners().stream().noneMatch(Listener::isHttps));
+        }
         hosts.keySet()
                 .removeIf(host ->
                         certificates.findNamed(host) != null

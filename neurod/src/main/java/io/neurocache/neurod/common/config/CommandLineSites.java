@@ -26,7 +26,13 @@ final class CommandLineSites {
     private final Map<String, List<String>> byHost = new LinkedHashMap<>();
     private final List<OriginAddress> addresses = new ArrayList<>();
 
-    CommandLineSites(List<String> arguments, ConfigErrors errors) {
+    /**
+     * Reads the arguments.
+     *
+     * @param known the paths that earlier arguments have named. Such a directory may be missing,
+     *     because that must not keep the other sites from starting.
+     */
+    CommandLineSites(List<String> arguments, List<String> known, ConfigErrors errors) {
         for (String argument : arguments) {
             String[] parts = argument.split("=", Directory.isPath(argument) ? 1 : 2);
             try {
@@ -38,7 +44,7 @@ final class CommandLineSites {
                 String text = parts[parts.length - 1];
                 OriginAddress origin =
                         Directory.isPath(text)
-                                ? directory(text)
+                                ? directory(text, known)
                                 : Buckets.OF_PROCESS.address(text, null);
                 addresses.add(origin);
                 byHost.computeIfAbsent(host, _ -> new ArrayList<>())
@@ -49,9 +55,9 @@ final class CommandLineSites {
         }
     }
 
-    private static OriginAddress directory(String text) {
+    private static OriginAddress directory(String text, List<String> known) {
         Path path = Values.path(text).toAbsolutePath().normalize();
-        Check.argument(Files.isDirectory(path), "there is no directory " + path);
+        Check.argument(Files.isDirectory(path) || known.contains(path.toString()), "there is no directory " + path);
         Check.argument(
                 path.toString().matches("[^\"\\\\$\\p{Cc}]*"),
                 "the path must not contain \", \\, $ or control characters");

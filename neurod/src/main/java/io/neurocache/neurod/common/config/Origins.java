@@ -227,7 +227,7 @@ public record Origins(
 
     /** Describes each rule that cannot match, starting with its position. */
     public List<String> rulesThatCannotMatch() {
-        return flaws.stream().filter(RuleFlaw::isError).map(RuleFlaw::toString).toList();
+        return flaws.stream().filter(RuleFlaw::cannotMatch).map(RuleFlaw::toString).toList();
     }
 
     /**

@@ -90,6 +90,6 @@ public final class Recognitions {
                                 preset.around(
                                         rules.remove(index),
                                         Rule.Source.recognized(preset.label()))));
-        return new Site(site.hosts(), site.servesHttp(), site.needsClientCertificate(), rules);
+        return site.withRules(rules);
     }
 }

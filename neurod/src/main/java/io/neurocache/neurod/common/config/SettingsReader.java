@@ -75,15 +75,15 @@ final class SettingsReader {
         Path dataDirectory = dataDirectory(id);
         Identity identity = identity(dataDirectory, id);
         Path originsFile = value(Flag.ORIGINS, Values::path);
-        CommandLineSites sites = new CommandLineSites(options.sites(), errors);
+        List<String> recordedPaths = recordedPaths(dataDirectory);
+        var sites = new CommandLineSites(options.sites(), recordedPaths, errors);
         boolean isLone =
                 nodes.list().size() <= 1
                         && !options.has(Flag.JOIN)
                         && identity.hasFounded()
                         && identity.peers().isEmpty();
-        SharedFiles sharedFiles = sharedFiles(sites, dataDirectory);
-        SiteArguments arguments =
-                new SiteArguments(originsText(sites), List.of(), isLone, List.of());
+        SharedFiles sharedFiles = sharedFiles(sites, recordedPaths);
+        SiteArguments arguments = new SiteArguments(originsText(sites), List.of(), isLone, null);
         InitialOrigins initial =
                 originsFile == null
                         ? InitialOrigins.read(arguments, dataDirectory, sharedFiles, errors)
@@ -137,16 +137,19 @@ final class SettingsReader {
         return settings;
     }
 
-    private SharedFiles sharedFiles(CommandLineSites sites, Path dataDirectory) {
-        List<String> paths = new ArrayList<>(sites.paths());
+    private List<String> recordedPaths(Path dataDirectory) {
         try {
-            paths.addAll(SiteArguments.recordedPaths(dataDirectory));
+            return SiteArguments.recordedPaths(dataDirectory);
         } catch (IOException e) {
             reject(Flag.DATA_DIR, StartException.reason(e));
+            return List.of();
         }
+    }
+
+    private SharedFiles sharedFiles(CommandLineSites sites, List<String> recordedPaths) {
         return new SharedFiles(
                 value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT).directories(),
-                paths.stream().distinct().toList());
+                Stream.concat(sites.paths().stream(), recordedPaths.stream()).distinct().toList());
     }
 
     private OwnPort edgePort(Nodes.@Nullable Member listed, CommandLineSites sites) {

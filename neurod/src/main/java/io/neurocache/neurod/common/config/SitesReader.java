@@ -200,7 +200,7 @@ final class SitesReader {
                                 site.file + ":" + route.source().line(),
                                 rule + ": the route's site does not serve this host",
                                 rule,
-                                /* isError= */ true));
+                                Flaw.Type.IMPOSSIBLE));
             }
         }
     }

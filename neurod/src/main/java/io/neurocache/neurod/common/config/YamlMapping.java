@@ -608,7 +608,7 @@ final class YamlMapping implements Mapping {
 
     private void addFlaw(Node node, String message, String value, Flaw flaw) {
         String position = ConfigErrors.position(file.toString(), node.getStartMark());
-        errors.add(new RuleFlaw(position, message, value, flaw.isError()));
+        errors.add(new RuleFlaw(position, message, value, flaw.type()));
     }
 
     /**

@@ -163,6 +163,18 @@ final class SiteFilesTest {
     }
 
     @Test
+    void aFolderOnTheCommandLineMayVanishOnceItHasBeenServed() throws Exception {
+        String[] sites = {"a.test=" + files.resolve("www"), "b.test=3000"};
+        Settings first = settings(sites);
+        Files.createDirectory(first.dataDirectory());
+        first.arguments().record(first.dataDirectory(), first.sharedFiles(), List.of(first.arguments().text()));
+        deleteFiles();
+
+        assertThat(first.readOrigins(first.origins()).files().problems()).hasSize(1);
+        assertThat(settings(sites).origins().files().problems()).hasSize(1);
+    }
+
+    @Test
     void everySiteRefusesItsRequestsWithoutAFileOfTheDefaults() throws Exception {
         deleteFiles();
         String text = "defaults: { allow: " + files + "/list }\n" + text("origin: 3000");
