@@ -1,8 +1,5 @@
 package io.neurocache.neuroctl;
 
-import java.io.ByteArrayInputStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,6 +22,7 @@ import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.status.HealthTest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,6 +55,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands that read what a node reports over HTTP, against a node with fixed pages. */
 class NodeCommandsIT {
@@ -954,7 +954,8 @@ class NodeCommandsIT {
 
     @Test
     void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
-        var checked = new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of());
+        var checked =
+                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of());
         edge.createContext(
                 "/admin/config",
                 exchange -> {

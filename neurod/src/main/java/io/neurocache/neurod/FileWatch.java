@@ -74,7 +74,9 @@ final class FileWatch {
     FileWatch(Collection<Path> files, Instant readAt) {
         watch(files);
         used.replaceAll((file, sum) ->
-                sum != FOLDER && file.toFile().lastModified() > readAt.toEpochMilli() ? UNKNOWN : sum);
+                sum != FOLDER && file.toFile().lastModified() > readAt.toEpochMilli()
+                        ? UNKNOWN
+                        : sum);
     }
 
     /** Replaces the set of watched files. Call this method before reading any newly added file. */

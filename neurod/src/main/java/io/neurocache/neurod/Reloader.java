@@ -1,8 +1,5 @@
 package io.neurocache.neurod;
 
-import java.util.Set;
-import java.util.HashSet;
-import io.neurocache.neurod.common.config.SiteFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
@@ -21,6 +18,7 @@ import io.neurocache.neurod.common.config.Nodes;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteArguments;
+import io.neurocache.neurod.common.config.SiteFiles;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
@@ -33,8 +31,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -283,7 +283,9 @@ final class Reloader {
             boolean isParsed =
                     activeVersion == 0 && settings.arguments().wereMergedTo(shared.text());
             Origins next =
-                    isParsed ? settings.origins() : settings.parseClusterOrigins(shared.text(), origins);
+                    isParsed
+                            ? settings.origins()
+                            : settings.parseClusterOrigins(shared.text(), origins);
             copyCertificates(next);
             if (isCopyChanged()) {
                 LOG.warn(

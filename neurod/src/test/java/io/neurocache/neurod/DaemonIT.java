@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.common.config.Origins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -35,6 +34,7 @@ import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.common.config.Acme;
 import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.neurod.common.config.TestSettings;
@@ -986,7 +986,8 @@ final class DaemonIT {
                                 settings()
                                         .parseClusterOrigins(
                                                 "sites: [{ hosts: a.example, origin: http://a,"
-                                                        + " cert: tls/a.pem }]", Origins.NONE));
+                                                        + " cert: tls/a.pem }]",
+                                                Origins.NONE));
         assertThat(e.errors().getFirst())
                 .as(e::getMessage)
                 .contains("must be an absolute path, such as /etc/neurocache");

@@ -1,9 +1,9 @@
 package io.neurocache.edge.client;
 
-import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import java.util.function.Consumer;
 
 /**
  * A listener that passes every callback on to another listener. An implementation overrides the

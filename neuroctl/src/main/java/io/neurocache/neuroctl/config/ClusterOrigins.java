@@ -109,8 +109,7 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         if (checked.droppedAccess().isEmpty() || !io.mayAsk()) {
             showDropped(checked);
         } else {
-            io.confirm(
-                    "the change would drop " + String.join(", ", checked.droppedAccess()));
+            io.confirm("the change would drop " + String.join(", ", checked.droppedAccess()));
         }
         activate(text, base);
     }

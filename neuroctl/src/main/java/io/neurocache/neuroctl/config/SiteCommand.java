@@ -179,7 +179,15 @@ public sealed interface SiteCommand extends Action.OnEdge {
             String set = String.join("\n", settings);
             String unset = String.join("\n", removed);
             new ClusterOrigins(io.edgeForWrites(), io)
-                    .edit(isAll ? "defaults" : "site", isAll ? "true" : name, "path", path, "set", set, "unset", unset);
+                    .edit(
+                            isAll ? "defaults" : "site",
+                            isAll ? "true" : name,
+                            "path",
+                            path,
+                            "set",
+                            set,
+                            "unset",
+                            unset);
         }
     }
 

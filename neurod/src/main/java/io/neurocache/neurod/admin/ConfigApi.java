@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.neurod.common.config.DroppedAccess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Sha256;
@@ -23,6 +22,7 @@ import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.ConfigText;
+import io.neurocache.neurod.common.config.DroppedAccess;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.RemovedSettings;
 import io.neurocache.neurod.common.config.Settings;
@@ -167,7 +167,9 @@ record ConfigApi(
      */
     private void show(Exchange exchange, Query query)
             throws RequestException, IOException, InterruptedException {
-        boolean isEdit = Stream.of("add", "site", "defaults", "remove").anyMatch(query.values()::containsKey);
+        boolean isEdit =
+                Stream.of("add", "site", "defaults", "remove")
+                        .anyMatch(query.values()::containsKey);
         String number = isEdit ? "" : query.text("version");
         Version found =
                 number.isEmpty()

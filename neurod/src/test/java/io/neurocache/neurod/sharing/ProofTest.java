@@ -251,7 +251,11 @@ class ProofTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"?utm_source=news, ?utm_source=news", "?utm_source=news, ''", "?fbclid=1, ?fbclid=2"})
+    @CsvSource({
+        "?utm_source=news, ?utm_source=news",
+        "?utm_source=news, ''",
+        "?fbclid=1, ?fbclid=2"
+    })
     void aPageThatRepeatsItsUrlGetsHitsAfterVisitsFromACampaign(String first, String later)
             throws Exception {
         start("preset: generic");

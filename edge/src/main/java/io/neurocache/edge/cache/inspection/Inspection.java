@@ -121,9 +121,9 @@ final class Inspection {
     }
 
     /**
-     * Returns the request to send. Many pages repeat their own URL, so the visitor who is to confirm
-     * the node's answer gets the page without the parameters that the cache key ignores, as the
-     * visitors of its copy will.
+     * Returns the request to send. Many pages repeat their own URL, so the visitor who is to
+     * confirm the node's answer gets the page without the parameters that the cache key ignores, as
+     * the visitors of its copy will.
      */
     RequestHead comparable() {
         RequestHead head = request.head();

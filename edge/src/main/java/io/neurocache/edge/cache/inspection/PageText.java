@@ -1,11 +1,11 @@
 package io.neurocache.edge.cache.inspection;
 
-import io.neurocache.edge.http.Credentials;
-import io.neurocache.edge.http.Field;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Cookies;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.Tokens;

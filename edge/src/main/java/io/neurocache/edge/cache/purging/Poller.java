@@ -8,7 +8,6 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -209,12 +208,16 @@ public final class Poller implements CallWrapper, AutoCloseable {
         }
         return send.apply(
                 request.head(),
-                ForwardingListener.observingHead(listener, head -> {
-                    if (head.status() == 200
-                            && MediaTypes.of(head.fields()).equals("text/html")) {
-                        fetched(contentTargets(route, CacheKey.unconditional(request.key())));
-                    }
-                }));
+                ForwardingListener.observingHead(
+                        listener,
+                        head -> {
+                            if (head.status() == 200
+                                    && MediaTypes.of(head.fields()).equals("text/html")) {
+                                fetched(
+                                        contentTargets(
+                                                route, CacheKey.unconditional(request.key())));
+                            }
+                        }));
     }
 
     private void fetched(List<PollTarget> targets) {

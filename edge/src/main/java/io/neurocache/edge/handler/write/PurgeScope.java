@@ -6,7 +6,6 @@ import io.netty.util.NetUtil;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.Addresses;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;

@@ -118,8 +118,10 @@ public final class AddressFile implements Addresses {
 
     private static Span parse(String entry) {
         int hyphen = entry.indexOf('-');
-        AddressRange from = AddressRange.parse(hyphen < 0 ? entry : entry.substring(0, hyphen).strip());
-        AddressRange to = hyphen < 0 ? from : AddressRange.parse(entry.substring(hyphen + 1).strip());
+        AddressRange from =
+                AddressRange.parse(hyphen < 0 ? entry : entry.substring(0, hyphen).strip());
+        AddressRange to =
+                hyphen < 0 ? from : AddressRange.parse(entry.substring(hyphen + 1).strip());
         return Span.of(withHostBits(from, 0), withHostBits(to, 0xff));
     }
 

@@ -1,11 +1,11 @@
 package io.neurocache.edge.model.config;
 
+import io.neurocache.edge.http.Fields;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.neurocache.edge.http.Fields;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package io.neurocache.edge.model.config;
 
-import java.util.Optional;
 import io.neurocache.edge.http.address.AddressFile;
 import io.neurocache.edge.http.address.OriginAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,12 @@
 package io.neurocache.edge.model.config;
 
-import java.util.Optional;
-import io.neurocache.edge.http.address.Addresses;
-import io.neurocache.edge.http.address.Directory;
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
+import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
@@ -28,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;

@@ -481,8 +481,8 @@ public final class Routes {
     public boolean mayPurgeAll(InetAddress client) {
         return all().stream()
                 .filter(each -> each.rule.has(RouteKey.ORIGIN))
-                .allMatch(each ->
-                        Addresses.anyContains(each.route.get(RouteKey.PURGE_FROM), client));
+                .allMatch(
+                        each -> Addresses.anyContains(each.route.get(RouteKey.PURGE_FROM), client));
     }
 
     /**

@@ -48,7 +48,13 @@ final class AddressFileTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"secret", "deny 10.0.0.1;", "10.0.0.1,10.0.0.2", "10.0.0.9-10.0.0.1", "10.0.0.1-::1"})
+            strings = {
+                "secret",
+                "deny 10.0.0.1;",
+                "10.0.0.1,10.0.0.2",
+                "10.0.0.9-10.0.0.1",
+                "10.0.0.1-::1"
+            })
     void anInvalidLineIsNamedButNotQuoted(String line) {
         assertThatThrownBy(() -> read("# Bans\n" + line))
                 .hasMessageStartingWith("line 2 of ")
@@ -71,7 +77,9 @@ final class AddressFileTest {
                 Stream.generate(() -> address(random))
                         .map(first -> {
                             int bits = first.getAddress().length * Byte.SIZE;
-                            return new AddressRange(first, bits - random.nextInt(random.nextInt(20) == 0 ? bits : 5));
+                            return new AddressRange(
+                                    first,
+                                    bits - random.nextInt(random.nextInt(20) == 0 ? bits : 5));
                         })
                         .limit(12)
                         .toList();
@@ -85,14 +93,24 @@ final class AddressFileTest {
         return InetAddress.ofLiteral(
                 random.nextBoolean()
                         ? "%d.0.0.%d".formatted(127 + random.nextInt(2), random.nextInt(64))
-                        : "%x::%x:0:0:%x".formatted(0x7fff + random.nextInt(2), 0x7fff + random.nextInt(2), random.nextInt(32)));
+                        : "%x::%x:0:0:%x"
+                                .formatted(
+                                        0x7fff + random.nextInt(2),
+                                        0x7fff + random.nextInt(2),
+                                        random.nextInt(32)));
     }
 
     @Test
     void holdsTheRangesOfACountry() throws IOException {
         List<String> lines =
                 IntStream.range(0, 200_000)
-                        .mapToObj(n -> (1 + (n >> 15)) + "." + (n >> 7 & 255) + "." + (n & 127) * 2 + ".0/24")
+                        .mapToObj(n ->
+                                (1 + (n >> 15))
+                                        + "."
+                                        + (n >> 7 & 255)
+                                        + "."
+                                        + (n & 127) * 2
+                                        + ".0/24")
                         .toList();
         AddressFile list = read(String.join("\n", lines.reversed()));
         assertThat(list.contains(InetAddress.ofLiteral("5.17.6.200"))).isTrue();

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.common.config;
 
-import java.io.IOException;
-import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
@@ -10,6 +8,8 @@ import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,5 +181,4 @@ final class AcmeReader {
         Check.argument(isWeb && uri.getHost() != null, "must be the URL of an ACME directory");
         return uri;
     }
-
 }

@@ -1,11 +1,11 @@
 package io.neurocache.neurod.common.config;
 
-import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.S3Access;
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

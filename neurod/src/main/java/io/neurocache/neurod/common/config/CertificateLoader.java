@@ -82,9 +82,7 @@ public final class CertificateLoader {
     }
 
     private ServerCertificates forSites(
-            ServerCertificate own,
-            Origins sites,
-            @Nullable ServerCertificates used) {
+            ServerCertificate own, Origins sites, @Nullable ServerCertificates used) {
         if (sites.routes().sites().hosts().isEmpty()) {
             return ServerCertificates.of(own);
         }

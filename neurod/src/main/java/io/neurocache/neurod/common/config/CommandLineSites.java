@@ -57,7 +57,9 @@ final class CommandLineSites {
 
     private static OriginAddress directory(String text, List<String> known) {
         Path path = Values.path(text).toAbsolutePath().normalize();
-        Check.argument(Files.isDirectory(path) || known.contains(path.toString()), "there is no directory " + path);
+        Check.argument(
+                Files.isDirectory(path) || known.contains(path.toString()),
+                "there is no directory " + path);
         Check.argument(
                 path.toString().matches("[^\"\\\\$\\p{Cc}]*"),
                 "the path must not contain \", \\, $ or control characters");

@@ -81,7 +81,8 @@ public final class Recognitions {
                 site.rules().stream().filter(rule -> !rule.source().isRecognized()).toList();
         List<Rule> rules = new ArrayList<>(own);
         // A later rule of this kind holds the defaults of all sites.
-        Rule settings = own.stream().filter(rule -> rule.source().isSite()).findFirst().orElseThrow();
+        Rule settings =
+                own.stream().filter(rule -> rule.source().isSite()).findFirst().orElseThrow();
         int index = own.indexOf(settings);
         find(site)
                 .ifPresent(preset ->

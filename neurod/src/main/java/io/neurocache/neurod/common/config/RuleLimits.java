@@ -12,8 +12,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Limits the number of sites and routes in origins.yaml. It counts them in the YAML tree, so that a
- * file is rejected before any route has been read. Each path of a route counts once, the routes
- * of the defaults count for every site, and the rules of presets do not count. Values of the wrong type are left to the readers.
+ * file is rejected before any route has been read. Each path of a route counts once, the routes of
+ * the defaults count for every site, and the rules of presets do not count. Values of the wrong
+ * type are left to the readers.
  */
 final class RuleLimits {
     /** The maximum number of a site's routes that set nothing but {@code redirect}. */

@@ -188,8 +188,8 @@ public record Settings(
      * neither exists, the sites from the command line are returned.
      *
      * @param active the configuration that has the last good contents of the files
-     * @throws ConfigException if the file is unreadable or invalid, or if a change of the node's own
-     *     file {@linkplain Origins#checkAgainst may not replace} the active configuration
+     * @throws ConfigException if the file is unreadable or invalid, or if a change of the node's
+     *     own file {@linkplain Origins#checkAgainst may not replace} the active configuration
      */
     public Origins readOrigins(Origins active) throws ConfigException {
         var errors =

@@ -53,7 +53,8 @@ final class SiteDefaults {
         } else {
             rejectKeysOfOneSite(mapping);
             settings = mapping.isValid() ? reader.read(mapping, empty) : empty;
-            routes.addAll(reader.routes(mapping, route -> new Rule.Source(route.line(), "", false)));
+            routes.addAll(
+                    reader.routes(mapping, route -> new Rule.Source(route.line(), "", false)));
             if (mapping.isValid()) {
                 // Every site has a destination, which its routes may inherit.
                 Rule anySite = settings.with(RouteKey.RESPOND, new FixedResponse(200, ""));

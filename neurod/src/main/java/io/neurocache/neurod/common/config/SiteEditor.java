@@ -335,7 +335,9 @@ public final class SiteEditor {
                         .formatted(
                                 key,
                                 paths.isEmpty()
-                                        ? (host.equals(ALL_SITES) ? "for all sites" : "on the site itself")
+                                        ? (host.equals(ALL_SITES)
+                                                ? "for all sites"
+                                                : "on the site itself")
                                         : "in a route for " + String.join(" and ", paths)));
         return without(site, owner.orElseThrow(), key);
     }

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.common.config;
 
-import java.security.cert.X509Certificate;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.FixedResponse;
 import io.neurocache.edge.model.config.RouteKey;
@@ -8,6 +7,7 @@ import io.neurocache.edge.model.config.Rule;
 import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -142,7 +142,8 @@ public final class SiteFiles {
             fallback = "it refuses all requests";
             isUnprotected = true;
         }
-        unusable.add(new Unusable(file, position, reason, site + " cannot use a file, so " + fallback));
+        unusable.add(
+                new Unusable(file, position, reason, site + " cannot use a file, so " + fallback));
     }
 
     /** Records a certificate that {@link CertificateLoader} would not be able to use. */

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.common.config;
 
-import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import static java.util.stream.Collectors.toMap;
 
 import io.neurocache.base.Check;
@@ -15,6 +14,7 @@ import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
+import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -158,7 +158,8 @@ final class SitesReader {
         checkHosts(mapping, hosts, routes);
         int ownRoutes = routes.size();
         Rule rule = defaults.inherited(own);
-        routes.addAll(preset == null ? List.of(rule) : preset.around(rule, ofPreset.line("preset")));
+        routes.addAll(
+                preset == null ? List.of(rule) : preset.around(rule, ofPreset.line("preset")));
         defaults.complete(routes, ownRoutes, mapping);
 
         if (ofPreset.string("preset", Preset.AUTO::equalsIgnoreCase, true)) {

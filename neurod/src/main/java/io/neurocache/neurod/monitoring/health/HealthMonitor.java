@@ -308,7 +308,9 @@ public final class HealthMonitor {
 
     private static String named(List<String> all) {
         String first = all.stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
-        return all.size() > MAX_NAMED ? first + "; and " + (all.size() - MAX_NAMED) + " more" : first;
+        return all.size() > MAX_NAMED
+                ? first + "; and " + (all.size() - MAX_NAMED) + " more"
+                : first;
     }
 
     private void resources(List<Finding> findings) {
@@ -446,8 +448,8 @@ public final class HealthMonitor {
     }
 
     /**
-     * Records the active configuration, so that problems can name its faulty rules, its unusable files and the latest
-     * change.
+     * Records the active configuration, so that problems can name its faulty rules, its unusable
+     * files and the latest change.
      */
     public void activated(Origins configuration) {
         rulesThatCannotMatch = configuration.rulesThatCannotMatch();

@@ -25,7 +25,11 @@ final class AcmeReaderTest {
 
     private List<String> errors(String text) throws Exception {
         Path file = write(text);
-        return assertThrows(ConfigException.class, () -> OriginsFile.read(file).checkAgainst(Origins.NONE)).errors().stream()
+        return assertThrows(
+                        ConfigException.class,
+                        () -> OriginsFile.read(file).checkAgainst(Origins.NONE))
+                .errors()
+                .stream()
                 .map(error -> error.replace(directory + "/", ""))
                 .toList();
     }

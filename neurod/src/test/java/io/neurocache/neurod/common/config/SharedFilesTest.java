@@ -35,7 +35,9 @@ final class SharedFilesTest {
     private String errors(String text, Object file) {
         ConfigErrors errors = new ConfigErrors();
         OriginsFile.parseShared(
-                text.replace("FILE", file.toString()).replace("KNOWN", known.toString()), new SharedFiles(List.of(known)), errors);
+                text.replace("FILE", file.toString()).replace("KNOWN", known.toString()),
+                new SharedFiles(List.of(known)),
+                errors);
         errors.rejectFiles(errors.files, SiteFiles.NONE);
         try {
             errors.throwIfAny();
@@ -57,7 +59,8 @@ final class SharedFilesTest {
                 "sites: { a: { origin: 'https://b', origin-tls: { ca: 'FILE' } } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { pin: 'FILE' } } }",
                 "sites: { a: { origin: 'https://b', origin-tls: { cert: 'FILE' } } }",
-                "sites: { a: { origin: 'https://b', origin-tls: { cert: KNOWN/a.pem, key: 'FILE' } } }",
+                "sites: { a: { origin: 'https://b', origin-tls: { cert: KNOWN/a.pem, key: 'FILE' }"
+                        + " } }",
                 "sites: { a: { origin: 1, forward-auth: { url: 'https://b', origin-tls: { ca:"
                         + " 'FILE' } } } }",
                 "sites: { a: { origin: 'https://b/c', s3-region: d, s3-credentials: 'FILE' } }",

@@ -32,12 +32,15 @@ final class SiteDefaultsTest {
     }
 
     private Origins read(String defaults, String site) throws Exception {
-        return read("defaults: { %s }\nsites: { a.test: 3000, b.test: { origin: 3001, %s } }".formatted(defaults, site));
+        return read(
+                "defaults: { %s }\nsites: { a.test: 3000, b.test: { origin: 3001, %s } }"
+                        .formatted(defaults, site));
     }
 
     private static Route route(Origins origins, String host, String path) {
         var request = new RequestHead("GET", "http", host, path, Fields.EMPTY);
-        return Objects.requireNonNull(origins.routes().match(host, UrlPath.of(path), request, BANNED));
+        return Objects.requireNonNull(
+                origins.routes().match(host, UrlPath.of(path), request, BANNED));
     }
 
     @ParameterizedTest
@@ -67,9 +70,11 @@ final class SiteDefaultsTest {
 
     @Test
     void aSingleValueYieldsToTheSiteButNotToItsPreset() throws Exception {
-        Origins origins = read("default-ttl: 7m, compress: off, deny: 192.0.2.7", "ttl: 1m, compress: on");
+        Origins origins =
+                read("default-ttl: 7m, compress: off, deny: 192.0.2.7", "ttl: 1m, compress: on");
         Site first = Objects.requireNonNull(origins.routes().sites().find("a.test"));
-        Origins recognized = origins.with(Recognitions.NONE.with(first, Optional.of(Preset.WORDPRESS)));
+        Origins recognized =
+                origins.with(Recognitions.NONE.with(first, Optional.of(Preset.WORDPRESS)));
 
         Route inherits = route(recognized, "a.test", "/");
         assertThat(inherits.marks()).isNotNull();
@@ -94,7 +99,8 @@ final class SiteDefaultsTest {
     void routesFollowTheSitesOwn() throws Exception {
         Origins origins =
                 read(
-                        "routes: [{ path: '/.git/**', respond: 404 }, { path: '/img/**', ttl: 1h }]",
+                        "routes: [{ path: '/.git/**', respond: 404 }, { path: '/img/**', ttl: 1h"
+                                + " }]",
                         "routes: [{ path: '/img/**', ttl: 2h }]");
         assertThat(route(origins, "a.test", "/.git/config").origins()).isEmpty();
         assertThat(route(origins, "b.test", "/.git/config").origins()).isEmpty();
@@ -105,7 +111,9 @@ final class SiteDefaultsTest {
     @Test
     void theRoutesForOtherHostsGetTheDefaultsToo() throws Exception {
         Origins origins =
-                read("defaults: { deny: 192.0.2.7, ttl: 1h }\norigins: [{ pattern: '**', origin: 3000 }]");
+                read(
+                        "defaults: { deny: 192.0.2.7, ttl: 1h }\n"
+                                + "origins: [{ pattern: '**', origin: 3000 }]");
         assertThat(route(origins, "c.test", "/").access().permits(BANNED)).isFalse();
         assertThat(route(origins, "c.test", "/").find(RouteKey.TTL)).hasHours(1);
     }
@@ -143,7 +151,9 @@ final class SiteDefaultsTest {
         assertThat(route(read(banned.text()), "a.test", "/old/a").origins()).isEmpty();
 
         String lifted =
-                banned.unset(all, List.of(), "deny").unset(all, List.of("/old/**"), "respond").text();
+                banned.unset(all, List.of(), "deny")
+                        .unset(all, List.of("/old/**"), "respond")
+                        .text();
         assertThat(route(read(lifted), "a.test", "/old/a").access().permits(BANNED)).isTrue();
     }
 
@@ -151,12 +161,15 @@ final class SiteDefaultsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "deny: [10.0.0.1, 10.0.0.2] | ttl: 1m | deny: 10.0.0.2 | ttl: 1m | deny 10.0.0.1/32 on a.test and 1 other site",
+                "deny: [10.0.0.1, 10.0.0.2] | ttl: 1m | deny: 10.0.0.2 | ttl: 1m | deny 10.0.0.1/32"
+                        + " on a.test and 1 other site",
                 "ttl: 1m | deny: 10.0.0.1 | deny: 10.0.0.1 | ttl: 1m |",
                 "ttl: 1m | allow: 10.0.0.1 | ttl: 1m | allow: 10.0.0.2 |",
-                "ttl: 1m | allow: 10.0.0.1 | ttl: 1m | routes: [{ path: /a, allow: 10.0.0.1 }] | allow on b.test",
+                "ttl: 1m | allow: 10.0.0.1 | ttl: 1m | routes: [{ path: /a, allow: 10.0.0.1 }] |"
+                        + " allow on b.test",
                 "ttl: 1m | routes: [{ path: /a, allow: 10.0.0.1 }] | ttl: 1m | allow: 10.0.0.1 |",
-                "ttl: 1m | routes: [{ path: /a, respond: 403 }] | ttl: 1m | ttl: 2m | respond for /a on b.test",
+                "ttl: 1m | routes: [{ path: /a, respond: 403 }] | ttl: 1m | ttl: 2m | respond for"
+                        + " /a on b.test",
                 "ttl: 1m | preset: wordpress | ttl: 1m | preset: none |"
             })
     void aDroppedAccessRuleIsFound(

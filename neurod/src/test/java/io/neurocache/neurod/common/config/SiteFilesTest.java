@@ -32,8 +32,14 @@ final class SiteFilesTest {
         Files.writeString(files.resolve("500.html"), "Sorry");
         Files.writeString(files.resolve("list"), "192.0.2.0/24");
         Files.writeString(files.resolve("keys"), "aws_access_key_id=a\naws_secret_access_key=b");
-        Files.writeString(files.resolve("a.pem"), PemFiles.encode(AcmeCertificates.ofChallenge("a.test", "proof")));
-        Files.writeString(files.resolve("ca.pem"), Pem.encode("CERTIFICATE", TestCertificates.authority("a").certificates().getFirst().getEncoded()));
+        Files.writeString(
+                files.resolve("a.pem"),
+                PemFiles.encode(AcmeCertificates.ofChallenge("a.test", "proof")));
+        Files.writeString(
+                files.resolve("ca.pem"),
+                Pem.encode(
+                        "CERTIFICATE",
+                        TestCertificates.authority("a").certificates().getFirst().getEncoded()));
         Files.createDirectory(files.resolve("www"));
     }
 
@@ -41,7 +47,11 @@ final class SiteFilesTest {
         return Settings.read(
                 Options.parse(
                         List.of(arguments),
-                        Map.of("NEURO_DATA_DIR", root + "/data", "NEURO_FILE_DIRS", files.toString())));
+                        Map.of(
+                                "NEURO_DATA_DIR",
+                                root + "/data",
+                                "NEURO_FILE_DIRS",
+                                files.toString())));
     }
 
     private String text(String site) {
@@ -155,7 +165,9 @@ final class SiteFilesTest {
         Files.createSymbolicLink(files.resolve(name), name.equals("www") ? root : outside);
 
         Origins origins =
-                parse("origin: @www, error-page: @500.html, cert: @a.pem, deny: @list", Origins.NONE);
+                parse(
+                        "origin: @www, error-page: @500.html, cert: @a.pem, deny: @list",
+                        Origins.NONE);
 
         assertThat(origins.files().problems()).singleElement().asString().contains("is a link");
         assertThat(origins.certificates().hosts().isEmpty()).isEqualTo(name.equals("a.pem"));
@@ -167,7 +179,11 @@ final class SiteFilesTest {
         String[] sites = {"a.test=" + files.resolve("www"), "b.test=3000"};
         Settings first = settings(sites);
         Files.createDirectory(first.dataDirectory());
-        first.arguments().record(first.dataDirectory(), first.sharedFiles(), List.of(first.arguments().text()));
+        first.arguments()
+                .record(
+                        first.dataDirectory(),
+                        first.sharedFiles(),
+                        List.of(first.arguments().text()));
         deleteFiles();
 
         assertThat(first.readOrigins(first.origins()).files().problems()).hasSize(1);
