@@ -47,6 +47,7 @@ public final class SiteEditor {
     private @Nullable Node tree;
     private @Nullable Map<String, NodeTuple> sitesByHost;
 
+    /** Creates an editor for the text of an origins.yaml, which may be empty. */
     public SiteEditor(String text) {
         this.text = text;
     }
