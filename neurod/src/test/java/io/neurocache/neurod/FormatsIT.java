@@ -103,6 +103,7 @@ final class FormatsIT {
             String certificate,
             List<String> arguments) {}
 
+    /** What a test does with a running node. */
     private interface Check {
         void of(Node node) throws Exception;
     }

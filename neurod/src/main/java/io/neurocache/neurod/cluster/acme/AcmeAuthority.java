@@ -115,6 +115,7 @@ final class AcmeAuthority implements AutoCloseable {
         }
     }
 
+    /** A request that changes nothing at the CA, and so may be repeated. */
     private interface Request {
         void send() throws AcmeException;
     }
@@ -173,6 +174,7 @@ final class AcmeAuthority implements AutoCloseable {
                         });
     }
 
+    /** Records each response in {@link #lastReply}. */
     private final class ObservedConnection extends DefaultConnection {
         ObservedConnection(HttpConnector connector) {
             super(connector);

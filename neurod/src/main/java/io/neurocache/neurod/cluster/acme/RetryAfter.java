@@ -14,6 +14,7 @@ record RetryAfter(Duration delay, Scope scope) {
     /** The longest delay that a CA can request. Let's Encrypt's rate limits last up to a week. */
     static final Duration MAX_DELAY = Duration.ofDays(7);
 
+    /** Which requests have to wait. */
     enum Scope {
         /** The CA is still working on an order or a validation. */
         RESOURCE,

@@ -63,6 +63,7 @@ final class FakeAuthority implements AutoCloseable {
     private final Map<String, Integer> requests = new ConcurrentHashMap<>();
     private volatile Fault fault = new Fault("", 0, "", new AtomicInteger());
 
+    /** The error with which the next requests for a path are answered. */
     private record Fault(String path, int status, String retryAfter, AtomicInteger remaining) {}
 
     FakeAuthority(String host, Validity validity) throws IOException {
