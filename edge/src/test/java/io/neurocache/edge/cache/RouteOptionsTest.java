@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.Addresses;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.StorePolicy;
@@ -329,8 +330,8 @@ class RouteOptionsTest {
 
     @Test
     void restrictsARouteByAddress() throws Exception {
-        List<AddressRange> here = List.of(AddressRange.parse("127.0.0.0/8"));
-        List<AddressRange> others = List.of(AddressRange.parse("10.0.0.0/8"));
+        List<Addresses> here = List.of(AddressRange.parse("127.0.0.0/8"));
+        List<Addresses> others = List.of(AddressRange.parse("10.0.0.0/8"));
         for (UnaryOperator<Rule> access :
                 List.<UnaryOperator<Rule>>of(
                         rule -> rule.with(RouteKey.ALLOW, others),
@@ -368,7 +369,7 @@ class RouteOptionsTest {
         "/img/a, 200"
     })
     void rulesMatchEquivalentPaths(String target, int expected) throws Exception {
-        List<AddressRange> others = List.of(AddressRange.parse("10.0.0.0/8"));
+        List<Addresses> others = List.of(AddressRange.parse("10.0.0.0/8"));
         try (FakeOrigin origin = origin()) {
             Rule images = Rules.of(Glob.of("img/**"), List.of(origin.address()));
             Rule restricted =

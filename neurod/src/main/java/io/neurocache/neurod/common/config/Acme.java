@@ -119,7 +119,7 @@ public record Acme(
                                 email,
                                 directory,
                                 dnsDelay,
-                                listeners,
+                                site.listeners(),
                                 site.hosts(),
                                 site.servesHttp()));
         parts.add(authorities + " " + dns);
