@@ -71,7 +71,7 @@ final class SiteTagsTest {
         assertThat(pages).noneMatch(page -> isPurged(page, tags));
 
         purge(SiteTags.withTag(SiteTags.ofHost("a.test"), "t7"));
-        assertThat(Stream.concat(pages.stream(), pages.stream()).map(page -> isPurged(page, tags)))
+        assertThat(Stream.of(pages, pages).flatMap(List::stream).map(page -> isPurged(page, tags)))
                 .containsExactly(true, false, true, false);
     }
 }

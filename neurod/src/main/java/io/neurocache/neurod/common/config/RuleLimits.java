@@ -40,6 +40,7 @@ final class RuleLimits {
     /** The routes that every site has in addition to its own. */
     private Count ofDefaults = new Count(0, 0);
 
+    /** The routes of one site. */
     private record Count(int redirects, int routes) {
         static Count of(Node site) {
             int redirects = 0;

@@ -249,7 +249,9 @@ public final class SiteEditor {
      */
     public SiteEditor setAll(String host, List<String> paths, List<String> settings) {
         Set<String> keys = new HashSet<>();
-        SiteEditor edited = this;
+        boolean addsDefaults =
+                host.equals(ALL_SITES) && !text.isBlank() && !has(root(), SiteDefaults.KEY);
+        SiteEditor edited = addsDefaults ? insert(root(), SiteDefaults.KEY + ": {}") : this;
         for (String setting : settings) {
             edited = edited.set(host, paths, setting);
             String key = setting.split("[+=]", 2)[0];
@@ -277,9 +279,6 @@ public final class SiteEditor {
                 key + " needs a value; to remove the setting, use --unset " + key);
         String value = scalar(parts.group(3));
         boolean adds = !parts.group(2).isEmpty();
-        if (host.equals(ALL_SITES) && !text.isBlank() && !has(root(), SiteDefaults.KEY)) {
-            return insert(root(), SiteDefaults.KEY + ": {}").set(host, paths, setting);
-        }
         NodeTuple found = site(host);
         if (!(found.getValueNode() instanceof MappingNode site)) {
             return expand(found).set(host, paths, setting);
