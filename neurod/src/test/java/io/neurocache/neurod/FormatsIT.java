@@ -13,7 +13,6 @@ import io.neurocache.base.x509.Certificates;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.edge.testing.Await;
-import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.common.config.Options;
 import io.neurocache.neurod.common.config.Settings;
@@ -199,8 +198,8 @@ final class FormatsIT {
     /** Checks what both a data directory and a backup contain. */
     private static void assertSharedState(Node node, Contents contents) throws Exception {
         assertEquals("one", ClusterStore.text(new ClusterStore(node.raft).read("in-snapshot")));
-        assertThat(node.clusterConfig.history().reversed())
-                .map(ClusterConfig.Version::text)
+        assertThat(node.clusterConfig.history().reversed().keySet())
+                .map(number -> node.clusterConfig.version(number).orElseThrow().text())
                 .containsExactlyElementsOf(contents.configurations());
         Await.until(() -> !node.edge.routes().sites().hosts().isEmpty(), () -> "no sites");
         assertThat(node.edge.routes().sites().hosts()).containsExactlyInAnyOrder("*", HOST);
