@@ -18,7 +18,6 @@ import io.neurocache.neurod.common.config.Nodes;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteArguments;
-import io.neurocache.neurod.common.config.SiteFiles;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
@@ -30,7 +29,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +66,7 @@ final class Reloader {
 
     private final Settings settings;
     private final FileWatch watch;
+    private final SitePortStatus ports;
     private final Node node;
     private final ConfigGate gate;
     private final Clock clock;
@@ -80,8 +79,6 @@ final class Reloader {
     /** Whether the node has begun to open its site listeners. */
     private boolean isOpen;
 
-    /** Whether the node has told load balancers that it serves its sites. */
-    private boolean isReady;
 
     private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
 
@@ -107,10 +104,7 @@ final class Reloader {
     /** The errors from the last attempt to load the certificates, if any. */
     private List<String> certificateProblems = List.of();
 
-    /** An error for each site listener that cannot be opened. */
-    private List<String> listenProblems = List.of();
 
-    private List<String> siteAddresses = List.of();
 
     private int pollsSinceError;
     private int pollsSinceRenewal;
@@ -133,6 +127,7 @@ final class Reloader {
             Runnable onChange) {
         this.settings = settings;
         this.node = node;
+        this.ports = new SitePortStatus(node);
         this.gate = node.cluster.configGate();
         this.watch = new FileWatch(settings.files(settings.origins()), settings.readAt());
         this.clock = clock;
@@ -260,7 +255,7 @@ final class Reloader {
         shared = next;
         activeVersion = next.number();
         if (origins.text().equals(next.text())) {
-            report(String.join("; ", unappliedChanges()));
+            reportAllBut(new HashSet<>(origins.files().problems()));
         } else if (settings.ownOrigins().equals(next.text())) {
             // The operator edited the file and ran "config apply" before this node detected the
             // edit.
@@ -293,18 +288,12 @@ final class Reloader {
                                 + " configuration",
                         settings.clusterOrigins());
             }
-            SiteFiles earlierFiles = origins.files();
-            Set<String> inherited = new HashSet<>(certificateProblems);
+            Set<String> inherited = inheritedProblems(next);
             storeAndActivate(next, settings.readSecurity());
-            // One site's broken file must not make the changes of all other sites fail.
-            inherited.addAll(next.files().problems());
-            next.files().problemsSince(earlierFiles).forEach(inherited::remove);
             // If the sites are not being served yet, the outcome is reported later, after the
             // attempt to bind their listeners.
             if (isOpen()) {
-                List<String> unapplied = unappliedChanges();
-                unapplied.removeIf(inherited::contains);
-                report(String.join("; ", unapplied));
+                reportAllBut(inherited);
             }
             LOG.info("using version {} of the cluster's origins.yaml", shared.number());
             return;
@@ -387,6 +376,7 @@ final class Reloader {
             Origins next = readOrigins();
             PortSecurity security = settings.readSecurity();
 
+            Set<String> inherited = inheritedProblems(next);
             copyCertificates(next);
             if (activeVersion == shared.number()) {
                 activate(next, security);
@@ -395,7 +385,7 @@ final class Reloader {
             } else {
                 storeAndActivate(next, security);
             }
-            report(String.join("; ", unappliedChanges()));
+            reportAllBut(inherited);
         } catch (ConfigException e) {
             if (!e.errors().equals(logged)) {
                 e.errors().forEach(error -> LOG.warn("reload failed: {}", error));
@@ -435,7 +425,7 @@ final class Reloader {
     private List<String> unappliedChanges() throws IOException {
         List<String> changes = new ArrayList<>(certificateProblems);
         changes.addAll(origins.files().problems());
-        changes.addAll(listenProblems);
+        changes.addAll(ports.problems());
         if (!settings.readStartupSettings().equals(startupSettings)) {
             changes.add("restart the node to use the new limits and timing in nodes.yaml");
         }
@@ -446,6 +436,26 @@ final class Reloader {
                             + "; to use them, run neuroctl config apply with that file");
         }
         return changes;
+    }
+
+    /**
+     * Returns the problems that a new configuration does not cause. One site's broken file or
+     * occupied port must not make the changes of all other sites fail.
+     */
+    private Set<String> inheritedProblems(Origins next) {
+        Set<String> inherited = new HashSet<>(next.files().problems());
+        next.files().problemsSince(origins.files()).forEach(inherited::remove);
+        if (!next.text().equals(origins.text())) {
+            inherited.addAll(certificateProblems);
+            inherited.addAll(ports.problemsUnaffectedBy(next));
+        }
+        return inherited;
+    }
+
+    private void reportAllBut(Set<String> inherited) throws IOException {
+        List<String> unapplied = unappliedChanges();
+        unapplied.removeIf(inherited::contains);
+        report(String.join("; ", unapplied));
     }
 
     /**
@@ -560,7 +570,7 @@ final class Reloader {
         origins = next;
         certificates = nextCertificates;
         if (isOpen) {
-            reportListeners(failures);
+            ports.opened(failures, origins);
             node.certificateManager.configure(next.acme(), security.requireSecret());
         }
         node.cluster.setRoutes(routes);
@@ -583,7 +593,7 @@ final class Reloader {
         List<String> unapplied = unappliedChanges();
         unapplied.stream()
                 .filter(change ->
-                        !certificateProblems.contains(change) && !listenProblems.contains(change))
+                        !certificateProblems.contains(change) && !ports.problems().contains(change))
                 .forEach(change -> LOG.warn("{}", change));
         node.operators.reloads().succeeded(unapplied);
         LOG.info(
@@ -637,9 +647,9 @@ final class Reloader {
         // Configure ACME even if a listener has failed, because the leader orders certificates for
         // all nodes and this node may be the leader.
         node.certificateManager.configure(origins.acme(), node.raft.security().requireSecret());
-        reportListeners(failures);
+        ports.opened(failures, origins);
         if (errors.isEmpty()) {
-            report(String.join("; ", listenProblems));
+            report(String.join("; ", ports.problems()));
         }
     }
 
@@ -651,62 +661,21 @@ final class Reloader {
             return node.edge.serveSites(routes, tls, node.certificateManager, onFailure);
         } catch (ListenException e) {
             throw new IOException(
-                    retried(e) + ", and uses the previous configuration until then", e);
+                    SitePortStatus.retried(e) + ", and uses the previous configuration until then", e);
         }
     }
 
     private void maintainListeners() {
-        List<String> before = listenProblems;
+        List<String> before = ports.problems();
         try {
-            reportListeners(node.edge.maintainListeners());
+            ports.opened(node.edge.maintainListeners(), origins);
         } catch (IOException e) {
-            reportListenProblems(
+            ports.report(
                     List.of("cannot use a listener's certificates: " + e.getMessage()));
         }
-        if (errors.isEmpty() && !listenProblems.equals(before)) {
-            report(String.join("; ", listenProblems));
+        if (errors.isEmpty() && !ports.problems().equals(before)) {
+            report(String.join("; ", ports.problems()));
         }
-    }
-
-    /**
-     * Reports which ports are open. The node becomes ready once a site has all of its ports, so
-     * that one site's port cannot keep load balancers away from the other sites.
-     */
-    private void reportListeners(Map<Listener, ListenException> failures) {
-        List<String> addresses = node.edge.siteAddresses();
-        if (!addresses.equals(siteAddresses)) {
-            LOG.info(
-                    "sites are served on {}",
-                    addresses.isEmpty() ? "no port of their own" : String.join(", ", addresses));
-            siteAddresses = addresses;
-        }
-        reportListenProblems(failures.values().stream().map(Reloader::retried).toList());
-        if (isReady) {
-            return;
-        }
-        isReady =
-                failures.isEmpty()
-                        || origins.routes().sites().values().stream()
-                                .anyMatch(site ->
-                                        Collections.disjoint(failures.keySet(), site.listeners()));
-        if (isReady) {
-            node.markReady();
-        } else {
-            node.operators.ready(() -> "a site listener cannot be opened");
-        }
-    }
-
-    private void reportListenProblems(List<String> problems) {
-        problems.stream()
-                .filter(problem -> !listenProblems.contains(problem))
-                .forEach(problem -> LOG.warn("{}", problem));
-        listenProblems = problems;
-        node.metrics.health().listenersOpened(problems);
-    }
-
-    private static String retried(ListenException failure) {
-        StartException e = BindErrors.ofSite(failure);
-        return e.getMessage() + "; " + e.hint() + "; the node will keep trying";
     }
 
     private void report(String problem) {

@@ -445,11 +445,39 @@ final class DaemonIT {
                     assertEquals(403, statusAt(kept));
                     assertThrows(ConnectException.class, () -> statusAt(closed));
                     assertEquals(200, running.health());
+
+                    // The port is not the fault of a later change to another site.
+                    apply(running.node, sites.formatted(kept, "192.0.2.2", wanted));
+                    running.awaitReport(3, "");
                 }
-                running.awaitReport(2, "");
-                assertEquals(421, statusAt(wanted));
                 Await.until(() -> !problems.get().contains("address already in use"), problems);
+                assertEquals(421, statusAt(wanted));
             }
+        }
+    }
+
+    @Test
+    void aMissingFileIsAnErrorThatBlocksNeitherChangesNorAStart() throws Exception {
+        options.remove("--origins");
+        set("--file-dirs", directory);
+        Path page = Files.writeString(directory.resolve("500.html"), "Sorry");
+        String text = "origins: [{ pattern: a, origin: %d, error-page: " + page + " }]";
+        try (Running running = start()) {
+            apply(running.node, text.formatted(3000));
+            running.awaitReport(1, "");
+            Files.delete(page);
+            apply(running.node, text.formatted(3001));
+            running.awaitReport(2, "");
+        }
+        try (Running running = start()) {
+            running.awaitProblem("file-unusable");
+            assertEquals(1, running.routes());
+            assertThat(running.node.metrics.health().problems())
+                    .filteredOn(problem -> problem.id().equals("file-unusable"))
+                    .allMatch(problem -> problem.severity() == Problem.Severity.ERROR);
+
+            Files.writeString(page, "Sorry");
+            Await.until(() -> !running.problems().contains("file-unusable"), log.list::toString);
         }
     }
 
@@ -1334,6 +1362,13 @@ final class DaemonIT {
             node.metrics.parts().eviction().save();
             running.awaitProblem("save-failed:n1/no-eviction-model");
             running.awaitProblem("certificate-order-failed:n1/no-certificate");
+            log.list.clear();
+            long reloaded = System.nanoTime();
+            running.daemon.requestReload();
+            Await.until(() -> logged("cannot obtain a certificate"), log.list::toString);
+            assertThat(Duration.ofNanos(System.nanoTime() - reloaded))
+                    .as("without a reload, the next order follows after a minute")
+                    .isLessThan(Duration.ofSeconds(45));
 
             apply(node, ONE_ROUTE);
             assertThrows(IOException.class, node.raft::takeSnapshot);

@@ -89,8 +89,7 @@ public sealed interface TokenCommand extends Action {
         Scope scope = Scope.READ;
 
         // This field is a list so that a second --site can be rejected instead of silently
-        // replacing
-        // the first.
+        // replacing the first.
         @Option(
                 names = "--site",
                 paramLabel = "HOST",

@@ -345,8 +345,7 @@ record ConfigApi(
                         .toList();
         if (!exposed.isEmpty()) {
             warnings.add(
-                    "other machines can then also reach the sites that are only local"
-                            + " now (%s); give those that must stay private their own listen"
+                    "these local sites would become reachable from other machines (%s); give each one its own listen to keep it private"
                                     .formatted(String.join(", ", exposed)));
         }
         return warnings;

@@ -40,7 +40,7 @@ public final class ConfigGate {
     }
 
     /**
-     * Returns whether the node should rather wait for the cluster than start to serve with the
+     * Returns whether the node should wait for the cluster instead of serving with the
      * configuration on its disk, which the cluster may have replaced. The wait is limited, because
      * all nodes may have been restored together.
      */

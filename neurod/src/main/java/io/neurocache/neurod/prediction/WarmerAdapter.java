@@ -1,5 +1,6 @@
 package io.neurocache.neurod.prediction;
 
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Crawlers;
 import io.neurocache.base.Hashes;
@@ -50,7 +51,7 @@ final class WarmerAdapter implements WarmedCache {
      */
     private static final double MAX_GAP_SECONDS = 10;
 
-    private static final int MAX_ROUTES = 1_024;
+    private static final int MAX_ROUTES = 2 * Routes.MAX_SITES;
     private static final int USER_AGENT_SLOTS = 256;
     private static final double NANOS = 1e9;
     private static final double MILLIS = 1e3;

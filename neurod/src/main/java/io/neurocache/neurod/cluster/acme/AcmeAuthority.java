@@ -218,8 +218,8 @@ final class AcmeAuthority implements AutoCloseable {
                 authorize(authorization, challengeType(acme, host, attempt), publisher);
             }
         }
-        lastReply =
-                Reply.NONE; // What the CA asked for an authorization says nothing about the order.
+        // A delay that the CA has asked for an authorization does not apply to the order.
+        lastReply = Reply.NONE;
         await(order, Status.PENDING, MAX_VALIDATION_PAUSE);
         KeyPair keys = AcmeCertificates.newKeys();
         progress.validated(URI.create(order.getLocation().toString()), keys);

@@ -12,10 +12,10 @@ import java.util.List;
 record NamedFile(Purpose purpose, List<Path> paths, String host) {
     /** What a file is used for, which decides what a site does without it. */
     enum Purpose {
-        CERTIFICATE("it uses a development certificate"),
-        ERROR_PAGE("it uses the built-in error page"),
-        FOLDER("it answers 404 for all files in that folder"),
-        ACME("it cannot order certificates"),
+        CERTIFICATE("uses a development certificate"),
+        ERROR_PAGE("uses the built-in error page"),
+        FOLDER("answers 404 for all files of a folder"),
+        ACME("cannot order certificates"),
         CLIENT_AUTHORITIES,
         ORIGIN_AUTHORITIES,
         ORIGIN_CERTIFICATE,

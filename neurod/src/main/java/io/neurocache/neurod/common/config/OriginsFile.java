@@ -131,7 +131,7 @@ public final class OriginsFile {
                         mapping, sites, sites.sites.isEmpty() ? defaultListeners : listeners);
         int before = errors.count();
         List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
-        sites.defaults.startSite("the list \"origins\"");
+        errors.files.startSite("the list \"origins\"");
         List<Rule> routes =
                 RuleReader.list(mapping, "origins", keys, each -> route(each, sites.reader));
         if (errors.count() == before && !routes.isEmpty()) {

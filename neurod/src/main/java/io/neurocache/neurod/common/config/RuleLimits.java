@@ -130,14 +130,7 @@ final class RuleLimits {
     }
 
     private static @Nullable Node value(Node node, String key) {
-        if (node instanceof MappingNode mapping) {
-            for (NodeTuple entry : mapping.getValue()) {
-                if (keyOf(entry).equals(key)) {
-                    return entry.getValueNode();
-                }
-            }
-        }
-        return null;
+        return SiteEditor.value(node, key).orElse(null);
     }
 
     private static String keyOf(NodeTuple entry) {

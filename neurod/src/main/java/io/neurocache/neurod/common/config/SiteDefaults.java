@@ -86,11 +86,6 @@ final class SiteDefaults {
         return new Rule(RuleReader.EVERYTHING, Conditions.NONE, new Rule.Source(line, "", true));
     }
 
-    /** Call this before reading the settings of a site, which problems then call by this name. */
-    void startSite(String description) {
-        files.startSite(description);
-    }
-
     /** Returns the mapping that decides a site's {@code preset}, {@code http} or certificates. */
     YamlMapping sourceOf(String key, YamlMapping site) {
         return mapping == null || site.has(key) || !mapping.has(key) ? site : mapping;

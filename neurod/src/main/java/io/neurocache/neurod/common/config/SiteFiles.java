@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Only a change that {@linkplain #introducedSince introduces} the file is rejected.
  * </ol>
  *
- * <p>Each file is read once, however many sites name it. An instance changes only while its version
+ * <p>{@link CertificateLoader} loads and keeps the certificates of sites, because it also renews
+ * them while origins.yaml is broken. Any other file is read once, however many sites name it. An instance changes only while its version
  * is being parsed, and is thread-safe once it has been published.
  */
 public final class SiteFiles {
@@ -38,7 +39,9 @@ public final class SiteFiles {
 
     private static final Rule REFUSAL =
             new Rule(RuleReader.EVERYTHING, Conditions.NONE, Rule.Source.NONE)
-                    .with(RouteKey.RESPOND, new FixedResponse(503, "This site is unavailable."));
+                    .with(RouteKey.RESPOND, new FixedResponse(503, "This site is unavailable."))
+                    // A list whose file is missing would turn the outage into a 403.
+                    .with(RouteKey.LIFT, List.of(RouteKey.ALLOW.name()));
 
     private final Map<NamedFile, Object> earlier;
     private final Map<NamedFile, Object> contents = new HashMap<>();
@@ -137,13 +140,13 @@ public final class SiteFiles {
     void fail(NamedFile file, String position, String reason) {
         String fallback = file.purpose().fallback;
         if (contents.containsKey(file)) {
-            fallback = "it keeps the file's last good contents";
+            fallback = "keeps the last good contents of a file";
         } else if (fallback.isEmpty()) {
-            fallback = "it refuses all requests";
+            fallback = "refuses all requests, because it lacks a file";
             isUnprotected = true;
         }
         unusable.add(
-                new Unusable(file, position, reason, site + " cannot use a file, so " + fallback));
+                new Unusable(file, position, reason, site + " " + fallback));
     }
 
     /** Records a certificate that {@link CertificateLoader} would not be able to use. */

@@ -114,7 +114,7 @@ final class SitesReader {
             add(byHost, key, readSite(settings, hosts, byHost.line(key)));
             return;
         }
-        defaults.startSite(describe(hosts));
+        byHost.errors.files.startSite(describe(hosts));
         YamlMapping none = byHost.emptyAt(key);
         List<OriginAddress> origins = byHost.origins(key);
         if (!origins.isEmpty()) {
@@ -134,7 +134,7 @@ final class SitesReader {
         if (!mapping.has("redirect") && !mapping.has("respond")) {
             mapping.require("origin");
         }
-        defaults.startSite(describe(hosts));
+        mapping.errors.files.startSite(describe(hosts));
         Rule own = reader.read(mapping, defaults.base(line));
         return site(mapping, hosts, sharingHosts(mapping, hosts, own));
     }

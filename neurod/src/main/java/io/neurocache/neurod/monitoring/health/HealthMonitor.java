@@ -257,7 +257,7 @@ public final class HealthMonitor {
         } else {
             findings.add(
                     Kind.LISTEN_FAILED.of(
-                            "A site's port is not open: " + closed.getFirst() + ".",
+                            "A site's port is not open: " + named(closed) + ".",
                             "Free the port or change the listen setting. The rest of the"
                                     + " configuration is active."));
         }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.metrics;
 
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.neurod.monitoring.metrics.HistoryRows.Resolution;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler.Window;
@@ -26,7 +27,7 @@ public final class SiteHistory {
      * The maximum number of sites. Beyond this limit, a new site replaces the site that has been
      * idle longest.
      */
-    static final int MAX_SITES = 2_000;
+    static final int MAX_SITES = Routes.MAX_SITES;
 
     private static final int VERSION = 2;
     private static final int MIN_SAVE_SECONDS = 5;

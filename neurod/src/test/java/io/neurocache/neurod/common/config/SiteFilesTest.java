@@ -102,6 +102,7 @@ final class SiteFilesTest {
         Origins restarted = parse(site, Origins.NONE);
         assertThat(route(restarted, "a.test").origins()).isEmpty();
         assertThat(route(restarted, "a.test").get(RouteKey.RESPOND).status()).isEqualTo(503);
+        assertThat(route(restarted, "a.test").access().allow()).isEmpty();
         assertThat(route(restarted, "b.test").origins()).hasSize(1);
         assertThat(restarted.files().problems()).singleElement().asString().contains("refuses");
     }
