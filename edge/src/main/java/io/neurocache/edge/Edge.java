@@ -23,7 +23,6 @@ import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.WatchedEnvironment;
@@ -48,11 +47,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -197,14 +194,6 @@ public final class Edge extends EdgeCore {
                 System::nanoTime);
     }
 
-    /** What {@link #serveSites} does if a listener cannot be opened. */
-    public enum OnListenFailure {
-        /** Applies the rest of the change. */
-        APPLY_REST,
-        /** Rejects the change if it leaves a site that is being served without any open port. */
-        KEEP_SITES_REACHABLE
-    }
-
     /**
      * Replaces the routes and the certificates, opens the listeners of the new sites, and closes
      * all others. These listeners pass every path to the sites, so the operator endpoints are
@@ -212,24 +201,17 @@ public final class Edge extends EdgeCore {
      *
      * @param challenges supplies the responses to ACME challenges on new listeners
      * @return the listeners that could not be opened. {@link #maintainListeners} tries them again.
-     * @throws IOException if a certificate cannot be used or the change is rejected, in which case
-     *     the old routes, certificates and listeners remain in effect
+     * @throws IOException if a certificate cannot be used, in which case the old routes,
+     *     certificates and listeners remain in effect
      */
     public Map<Listener, ListenException> serveSites(
-            Routes routes,
-            ServerCertificates certificates,
-            ChallengeSource challenges,
-            OnListenFailure onFailure)
+            Routes routes, ServerCertificates certificates, ChallengeSource challenges)
             throws IOException {
         this.challenges = challenges;
         var next = new SiteServers.Plan(routes, certificates);
-        Set<Listener> wereOpen = sitePorts().bound().keySet();
         Map<Listener, ListenException> failures;
         try {
             failures = siteServers.bind(next);
-            if (onFailure == OnListenFailure.KEEP_SITES_REACHABLE) {
-                requireReachable(routes, wereOpen, failures);
-            }
             servesSitesAt(next.listeners(), siteServers.ports());
             replace(next);
         } catch (IOException | RuntimeException e) {
@@ -239,22 +221,6 @@ public final class Edge extends EdgeCore {
         siteServers.start(next);
         plan = next;
         return failures;
-    }
-
-    private void requireReachable(
-            Routes next, Set<Listener> wereOpen, Map<Listener, ListenException> failures)
-            throws ListenException {
-        Set<Listener> areOpen = siteServers.ports().bound().keySet();
-        for (Map.Entry<String, Site> entry : next.sites().byHost().entrySet()) {
-            List<Listener> listeners = entry.getValue().listeners();
-            Site old = routes().sites().byHost().get(entry.getKey());
-            if (old != null
-                    && !Collections.disjoint(wereOpen, old.listeners())
-                    && !listeners.isEmpty()
-                    && Collections.disjoint(areOpen, listeners)) {
-                throw Objects.requireNonNull(failures.get(listeners.getFirst()));
-            }
-        }
     }
 
     /**

@@ -96,6 +96,7 @@ import io.neurocache.slab.SlabStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -630,7 +631,13 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Sets the sites' listeners and their ports. */
     void servesSitesAt(List<Listener> listeners, SitePorts ports) {
         sitePorts = ports;
-        List<Integer> current = listeners.stream().map(ports::of).distinct().toList();
+        // A name without a scheme is completed with the first port that fits, so HTTPS goes first.
+        List<Integer> current =
+                listeners.stream()
+                        .sorted(Comparator.comparing(Listener::scheme).reversed())
+                        .map(ports::of)
+                        .distinct()
+                        .toList();
         if (!current.equals(publicPorts)) {
             publicPorts = current;
             keyRules.rememberPorts(current);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
@@ -107,11 +106,6 @@ class ListenerChangesIT {
     }
 
     private Map<Listener, ListenException> serve(Site... sites) throws IOException {
-        return serve(OnListenFailure.APPLY_REST, sites);
-    }
-
-    private Map<Listener, ListenException> serve(OnListenFailure onFailure, Site... sites)
-            throws IOException {
         Map<String, Site> byHost = new LinkedHashMap<>();
         List.of(sites).forEach(site -> byHost.put(site.hosts().getFirst(), site));
         var all = new HostMap<>(byHost);
@@ -120,8 +114,7 @@ class ListenerChangesIT {
                         new Routes(all, List.of(), List.of()).withSiteListeners(),
                         new ServerCertificates(
                                 certificate, all.map(_ -> certificate), new HostMap<>(Map.of())),
-                        host -> host.equals(SHOP) ? "token.key" : "",
-                        onFailure);
+                        host -> host.equals(SHOP) ? "token.key" : "");
     }
 
     private static Socket send(Socket socket, String line, String host) throws IOException {
@@ -307,25 +300,10 @@ class ListenerChangesIT {
     }
 
     @Test
-    void aRejectedChangeRestoresThePortsThatItHasTouched() throws Exception {
-        int third = FreePorts.next();
-        serve(site(SHOP, http(first)));
+    void aPortThatIsTakenOpensOnceItIsFree() throws Exception {
         try (var _ = new ServerSocket(second, 1, LOOPBACK)) {
-            assertThatThrownBy(() ->
-                            serve(
-                                    OnListenFailure.KEEP_SITES_REACHABLE,
-                                    site(WIKI, https("127.0.0.1", first), http(third)),
-                                    site(SHOP, http(second))))
-                    .isInstanceOf(ListenException.class)
-                    .hasMessageContaining(":" + second);
-
+            assertThat(serve(site(SHOP, http(first), http(second)))).containsOnlyKeys(http(second));
             assertThat(get(first, SHOP)).endsWith("page");
-            assertThatThrownBy(() -> get(third, WIKI)).isInstanceOf(ConnectException.class);
-            assertThat(
-                            serve(
-                                    OnListenFailure.KEEP_SITES_REACHABLE,
-                                    site(SHOP, http(first), http(second))))
-                    .containsOnlyKeys(http(second));
         }
         assertThat(rig.edge().maintainListeners()).isEmpty();
         assertThat(get(second, SHOP)).endsWith("page");

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Plural;
-import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.tls.ServerCertificates;
@@ -16,6 +15,7 @@ import io.neurocache.neurod.common.config.CertificateLoader;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Nodes;
 import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.PortCheck;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteArguments;
 import io.neurocache.neurod.common.config.StartException;
@@ -79,7 +79,6 @@ final class Reloader {
     /** Whether the node has begun to open its site listeners. */
     private boolean isOpen;
 
-
     private ClusterConfig.Version shared = ClusterConfig.Version.NONE;
 
     /**
@@ -103,8 +102,6 @@ final class Reloader {
 
     /** The errors from the last attempt to load the certificates, if any. */
     private List<String> certificateProblems = List.of();
-
-
 
     private int pollsSinceError;
     private int pollsSinceRenewal;
@@ -350,8 +347,9 @@ final class Reloader {
         if (System.nanoTime() - polledNanos < WATCH_PERIOD.toNanos()) {
             return;
         }
+        FileWatch.State files = watch.poll();
         boolean isDue =
-                switch (watch.poll()) {
+                switch (files) {
                     case CHANGED -> true;
                     case CHANGING -> false;
                     case UNCHANGED -> !errors.isEmpty() && ++pollsSinceError == RETRY_POLLS;
@@ -359,6 +357,9 @@ final class Reloader {
         polledNanos = System.nanoTime();
         if (isDue) {
             reload(errors);
+            if (!errors.isEmpty() && files == FileWatch.State.CHANGED) {
+                refreshFiles();
+            }
         } else if (!certificateProblems.isEmpty() && ++pollsSinceRenewal >= RETRY_POLLS) {
             pollsSinceRenewal = 0;
             renew();
@@ -367,6 +368,9 @@ final class Reloader {
 
     void reload() throws InterruptedException {
         reload(List.of());
+        if (!errors.isEmpty()) {
+            refreshFiles();
+        }
     }
 
     private void reload(List<String> logged) throws InterruptedException {
@@ -413,9 +417,26 @@ final class Reloader {
     }
 
     private Origins readOrigins() throws ConfigException {
-        return !hasOwnFile() && shared.number() > 0
-                ? settings.parseClusterOrigins(shared.text(), origins)
-                : settings.readOrigins(origins);
+        if (!hasOwnFile() && shared.number() > 0) {
+            return settings.parseClusterOrigins(shared.text(), origins);
+        }
+        Origins next = settings.readOrigins(origins);
+        if (isLone()) {
+            PortCheck.check(origins, next);
+        }
+        return next;
+    }
+
+    /**
+     * Rereads the files that the active configuration names, such as a list of bans. They must stay
+     * current while a newer configuration cannot be used.
+     */
+    private void refreshFiles() {
+        try {
+            activate(settings.parseAgain(origins), node.raft.security());
+        } catch (ConfigException | IOException e) {
+            LOG.warn("cannot reread the files of the active configuration: {}", e.getMessage());
+        }
     }
 
     /**
@@ -563,7 +584,7 @@ final class Reloader {
         Routes routes = next.routesWithListeners();
         Map<Listener, ListenException> failures = Map.of();
         if (isOpen) {
-            failures = serve(routes, nextCertificates);
+            failures = node.edge.serveSites(routes, nextCertificates, node.certificateManager);
         } else {
             node.edge.replace(node.mayUseOwnCopy() ? routes : Routes.PENDING, nextCertificates);
         }
@@ -633,7 +654,9 @@ final class Reloader {
         }
         Map<Listener, ListenException> failures;
         try {
-            failures = serve(origins.routesWithListeners(), certificates);
+            failures =
+                    node.edge.serveSites(
+                            origins.routesWithListeners(), certificates, node.certificateManager);
         } catch (IOException e) {
             throw BindErrors.of(settings.listen(), "--edge-listen", e);
         }
@@ -653,25 +676,12 @@ final class Reloader {
         }
     }
 
-    private Map<Listener, ListenException> serve(Routes routes, ServerCertificates tls)
-            throws IOException {
-        OnListenFailure onFailure =
-                isLone() ? OnListenFailure.KEEP_SITES_REACHABLE : OnListenFailure.APPLY_REST;
-        try {
-            return node.edge.serveSites(routes, tls, node.certificateManager, onFailure);
-        } catch (ListenException e) {
-            throw new IOException(
-                    SitePortStatus.retried(e) + ", and uses the previous configuration until then", e);
-        }
-    }
-
     private void maintainListeners() {
         List<String> before = ports.problems();
         try {
             ports.opened(node.edge.maintainListeners(), origins);
         } catch (IOException e) {
-            ports.report(
-                    List.of("cannot use a listener's certificates: " + e.getMessage()));
+            ports.report(List.of("cannot use a listener's certificates: " + e.getMessage()));
         }
         if (errors.isEmpty() && !ports.problems().equals(before)) {
             report(String.join("; ", ports.problems()));

@@ -82,8 +82,7 @@ final class SitePortStatus {
         return affected.containsAll(affectedIn(next)) ? problems : List.of();
     }
 
-    /** Describes a port that could not be opened, and says that the node will try again. */
-    static String retried(ListenException failure) {
+    private static String retried(ListenException failure) {
         StartException e = BindErrors.ofSite(failure);
         return e.getMessage() + "; " + e.hint() + "; the node will keep trying";
     }

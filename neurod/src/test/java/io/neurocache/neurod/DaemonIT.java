@@ -404,10 +404,9 @@ final class DaemonIT {
                     () -> "the access log begins with the first site");
 
             assertThat(running.send("PUT", "/admin/config", site.formatted(taken.getLocalPort())))
-                    .startsWith("202")
-                    .contains(
-                            taken.getLocalPort() + ": address already in use",
-                            "previous configuration");
+                    .startsWith("400")
+                    .contains(taken.getLocalPort() + ": address already in use");
+            assertEquals(1, running.node.clusterConfig.current().number());
             assertEquals(204, statusAt(port));
         }
     }
@@ -478,6 +477,24 @@ final class DaemonIT {
 
             Files.writeString(page, "Sorry");
             Await.until(() -> !running.problems().contains("file-unusable"), log.list::toString);
+        }
+    }
+
+    @Test
+    void aListOfBansStaysCurrentWhileTheConfigurationIsBroken() throws Exception {
+        Path bans = Files.writeString(directory.resolve("bans"), "");
+        int port = FreePorts.next();
+        writeOrigins(
+                "{ sites: { '*': { respond: 204, http: serve, deny: ./bans } }, listen: [{ http: '127.0.0.1:%d' }] }"
+                        .formatted(port));
+        try (Running running = start()) {
+            assertEquals(204, statusAt(port));
+            writeOrigins("sites: 5");
+            Files.writeString(bans, "127.0.0.1");
+            running.daemon.requestReload();
+
+            running.awaitReloadError();
+            Await.until(() -> assertDoesNotThrow(() -> statusAt(port)) == 403, log.list::toString);
         }
     }
 

@@ -20,6 +20,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
@@ -420,7 +421,10 @@ public final class EdgeHandler implements ExchangeHandler {
     private void handlePageAtOwnPort(Exchange exchange, UrlPath path) {
         RequestHead request = exchange.request();
         Routes active = routes.get();
-        Site site = active.sitesHaveListeners() ? active.sites().find(request.authority()) : null;
+        // A request without a host gets the rules for objects, which may be the default site's.
+        boolean isForDefaultSite = request.authority().isEmpty() && active.objectsUseSite();
+        String host = isForDefaultSite ? HostMap.ANY : request.authority();
+        Site site = active.sitesHaveListeners() ? active.sites().find(host) : null;
         if (site == null
                 || site.listeners().isEmpty()
                 || PurgeMethod.matches(request)

@@ -10,7 +10,6 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.base.x509.Der;
-import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
@@ -101,8 +100,7 @@ class ClientCertificatesIT {
                         certificate,
                         new HostMap<>(Map.of(OPEN, certificate, PRIVATE, certificate)),
                         authorities);
-        rig.edge()
-                .serveSites(routes, certificates, ChallengeSource.NONE, OnListenFailure.APPLY_REST);
+        rig.edge().serveSites(routes, certificates, ChallengeSource.NONE);
         port = URI.create(rig.edge().siteAddresses().getFirst()).getPort();
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.PeerSet.Peer;
 import io.neurocache.edge.cache.upstream.PeerSet.Place;
@@ -203,8 +202,7 @@ class ShieldIT {
                                 List.of(shieldedRule()),
                                 List.of()),
                         front.edge().certificates(),
-                        ChallengeSource.NONE,
-                        OnListenFailure.APPLY_REST);
+                        ChallengeSource.NONE);
         front.ask("GET", "a:8001", "/p");
         for (EdgeRig rig : rigs) {
             assertThat(rig.ask("GET", "a:8001", "/p")).endsWith("v1");

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.neurocache.base.Sha256;
-import io.neurocache.edge.Edge.OnListenFailure;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.AddressRange;
@@ -99,8 +98,7 @@ class SiteListenersIT {
                                 certificate,
                                 new HostMap<>(Map.of(HOST, certificate)),
                                 new HostMap<>(Map.of())),
-                        host -> host.equals(HOST) ? "token.key" : "",
-                        OnListenFailure.APPLY_REST);
+                        host -> host.equals(HOST) ? "token.key" : "");
         return rig.edge().siteAddresses();
     }
 

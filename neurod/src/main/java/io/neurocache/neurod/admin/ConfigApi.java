@@ -11,10 +11,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.Listener;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -24,6 +21,7 @@ import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.ConfigText;
 import io.neurocache.neurod.common.config.DroppedAccess;
 import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.PortCheck;
 import io.neurocache.neurod.common.config.RemovedSettings;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteEditor;
@@ -47,8 +45,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /admin/config}, which reads and replaces the origins.yaml that all nodes share. The
@@ -64,7 +62,8 @@ record ConfigApi(
         Fences fences,
         Settings settings,
         BlockingRequests requests,
-        RelayApi relay) {
+        RelayApi relay,
+        Supplier<Origins> active) {
     /** How long to wait for the other nodes to report where their configuration comes from. */
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
@@ -336,28 +335,15 @@ record ConfigApi(
                             + " them, and neuroctl site set changes a site without replacing it");
         }
         List<String> exposed =
-                hosts.stream()
-                        .filter(after.sites().hosts()::contains)
-                        .filter(host ->
-                                becomesPublic(before.sites().find(host), after.sites().find(host)))
+                DroppedAccess.published(old, next).stream()
                         .map(host -> host.equals(HostMap.ANY) ? "the default site" : host)
-                        .sorted()
                         .toList();
         if (!exposed.isEmpty()) {
             warnings.add(
-                    "these local sites would become reachable from other machines (%s); give each one its own listen to keep it private"
-                                    .formatted(String.join(", ", exposed)));
+                    "these sites would become reachable at more addresses (%s); give each one its own listen to keep it private"
+                            .formatted(String.join(", ", exposed)));
         }
         return warnings;
-    }
-
-    private static boolean becomesPublic(@Nullable Site old, @Nullable Site next) {
-        return old != null
-                && next != null
-                && Listener.areLocal(old.listeners())
-                && next.listeners().stream().anyMatch(each -> !each.address().isLoopback())
-                && next.rules().stream()
-                        .noneMatch(rule -> rule.source().isSite() && rule.has(RouteKey.ALLOW));
     }
 
     private static List<OriginAddress> originsIn(Routes routes) {
@@ -412,7 +398,10 @@ record ConfigApi(
 
     private List<String> errorsIn(String text, String replaced) {
         try {
-            settings.checkClusterOrigins(text, replaced);
+            Origins next = settings.checkClusterOrigins(text, replaced);
+            if (members.members().size() <= 1) {
+                PortCheck.check(active.get(), next);
+            }
             return List.of();
         } catch (ConfigException e) {
             return e.errors();

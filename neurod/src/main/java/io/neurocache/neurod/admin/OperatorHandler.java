@@ -163,7 +163,14 @@ public final class OperatorHandler implements ExchangeHandler {
 
         this.relayApi = new RelayApi(cluster, members);
         this.configApi =
-                new ConfigApi(config, members, cluster.fences(), settings, configs, relayApi);
+                new ConfigApi(
+                        config,
+                        members,
+                        cluster.fences(),
+                        settings,
+                        configs,
+                        relayApi,
+                        () -> origins);
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);

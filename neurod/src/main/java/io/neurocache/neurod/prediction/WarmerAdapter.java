@@ -1,6 +1,5 @@
 package io.neurocache.neurod.prediction;
 
-import io.neurocache.edge.model.config.Routes;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Crawlers;
 import io.neurocache.base.Hashes;
@@ -8,6 +7,7 @@ import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.CacheRefresher;

@@ -24,9 +24,9 @@ final class LargeClusterConfigTest {
     void theHistoryKeepsFilesThatAreLargerThanAValue() throws Exception {
         String large = "- { path: /old, redirect: /new }\n".repeat(40_000);
 
-        config.apply("small", 0).orElseThrow();
-        config.apply(large, 1).orElseThrow();
-        config.apply(large + "#", 2).orElseThrow();
+        assertThat(config.apply("small", 0)).isPresent();
+        assertThat(config.apply(large, 1)).isPresent();
+        assertThat(config.apply(large + "#", 2)).isPresent();
 
         assertThat(config.history().keySet()).containsExactly(3L, 2L, 1L);
         assertThat(config.version(1).orElseThrow().text()).isEqualTo("small");

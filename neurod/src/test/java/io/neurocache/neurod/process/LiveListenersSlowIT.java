@@ -32,16 +32,6 @@ class LiveListenersSlowIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final String SHOP = "www.example.com";
     private static final Duration BETWEEN_VISITS = Duration.ofMillis(10);
-    private static final String BOTH =
-            """
-            listen: [{ http: "127.0.0.1:%d" }]
-            acme: { email: ops@example.com, directory: "%s", ca: "%s" }
-            sites:
-              "*": { origin: "%s", http: serve }
-              %s:
-                origin: "%s"
-                listen: [{ http: "127.0.0.1:%d" }, { https: "127.0.0.1:%d" }]
-            """;
 
     @TempDir Path folder;
     private int local;
@@ -75,15 +65,24 @@ class LiveListenersSlowIT {
                 apply(
                         node,
                         0,
-                        BOTH.formatted(
-                                local,
-                                pebble.directory(),
-                                pebble.authority(),
-                                draft.address(),
-                                SHOP,
-                                shop.address(),
-                                http,
-                                https));
+                        """
+                        listen: [{ http: "127.0.0.1:%d" }]
+                        acme: { email: ops@example.com, directory: "%s", ca: "%s" }
+                        sites:
+                          "*": { origin: "%s", http: serve }
+                          %s:
+                            origin: "%s"
+                            listen: [{ http: "127.0.0.1:%d" }, { https: "127.0.0.1:%d" }]
+                        """
+                                .formatted(
+                                        local,
+                                        pebble.directory(),
+                                        pebble.authority(),
+                                        draft.address(),
+                                        SHOP,
+                                        shop.address(),
+                                        http,
+                                        https));
                 node.await(() -> servesShop(trusting), "the shop has a trusted certificate");
                 assertSitesAreApart(trusting);
 

@@ -9,6 +9,7 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.testing.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -143,7 +144,10 @@ class SiteTokenIT {
         visitor =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .proxy(ProxySelector.of(new InetSocketAddress("127.0.0.1", port)))
+                        .proxy(
+                                ProxySelector.of(
+                                        new InetSocketAddress(
+                                                InetAddress.getLoopbackAddress(), port)))
                         .build();
         token =
                 node.neuroctl(data, 0, "token", "create", "--scope=purge", "--site=mine.test", "-q")

@@ -1,14 +1,9 @@
 package io.neurocache.edge.http.address;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.neurocache.base.Check;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -32,7 +27,7 @@ public final class AddressFile implements Addresses {
     /** The length of a range in {@link #ipv4} and {@link #ipv6}, which consists of two points. */
     private static final int RANGE_LONGS = 4;
 
-    private final Path file;
+    private final String file;
     private final long[] ipv4;
     private final long[] ipv6;
 
@@ -68,7 +63,7 @@ public final class AddressFile implements Addresses {
         }
     }
 
-    private AddressFile(Path file, List<Span> spans) {
+    private AddressFile(String file, List<Span> spans) {
         this.file = file;
         spans.sort(Comparator.comparing(Span::first));
         ipv4 = merged(spans.stream().filter(Span::isIpv4).toList());
@@ -76,24 +71,24 @@ public final class AddressFile implements Addresses {
     }
 
     /** Returns a list without addresses, which stands for a file that could not be read. */
-    public static AddressFile empty(Path file) {
+    public static AddressFile empty(String file) {
         return new AddressFile(file, new ArrayList<>());
     }
 
     /**
-     * Reads a file, which may be empty.
+     * Parses the text of a file, which may be empty.
      *
-     * @throws IOException if the file is unreadable, is larger than {@link #MAX_BYTES} or has an
-     *     invalid line. The message does not quote that line, because the file may be a key.
+     * @throws IOException if a line is invalid. The message does not quote that line, because the
+     *     file may be a key.
      */
-    public static AddressFile read(Path file) throws IOException {
+    public static AddressFile parse(String file, String text) throws IOException {
         List<Span> spans = new ArrayList<>();
-        Iterator<String> lines = text(file).lines().iterator();
+        Iterator<String> lines = text.lines().iterator();
         for (int number = 1; lines.hasNext(); number++) {
             String entry = COMMENT.split(lines.next(), 2)[0].replace(BYTE_ORDER_MARK, "").strip();
             try {
                 if (!entry.isEmpty()) {
-                    spans.add(parse(entry));
+                    spans.add(span(entry));
                 }
             } catch (IllegalArgumentException _) {
                 throw new IOException(
@@ -106,17 +101,7 @@ public final class AddressFile implements Addresses {
         return new AddressFile(file, spans);
     }
 
-    private static String text(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IOException(file + " is larger than 16 MiB");
-            }
-            return new String(bytes, UTF_8);
-        }
-    }
-
-    private static Span parse(String entry) {
+    private static Span span(String entry) {
         int hyphen = entry.indexOf('-');
         AddressRange from =
                 AddressRange.parse(hyphen < 0 ? entry : entry.substring(0, hyphen).strip());
@@ -179,6 +164,6 @@ public final class AddressFile implements Addresses {
     /** Returns the path of the file. */
     @Override
     public String toString() {
-        return file.toString();
+        return file;
     }
 }

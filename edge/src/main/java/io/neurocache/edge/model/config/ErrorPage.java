@@ -1,11 +1,7 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.edge.http.Fields;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -29,22 +25,6 @@ public record ErrorPage(String file, String html) {
                     Trailer X-Request-Id\
                     """
                             .split("\\s+"));
-
-    /**
-     * Reads a page from a file.
-     *
-     * @throws IOException if the file is unreadable or larger than {@link #MAX_BYTES}
-     */
-    public static ErrorPage read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] html = in.readNBytes(MAX_BYTES + 1);
-            if (html.length > MAX_BYTES) {
-                throw new IOException(
-                        file + " must not be larger than " + Units.formatSize(MAX_BYTES));
-            }
-            return new ErrorPage(file.toString(), new String(html, StandardCharsets.ISO_8859_1));
-        }
-    }
 
     /** Returns the bytes of the page, with {@code $request_id} replaced by the given ID. */
     public byte[] body(String requestId) {

@@ -318,6 +318,13 @@ public final class Routes {
                 areUploadsPrivate);
     }
 
+    /** Returns a copy of this table in which each site's rules and the general ones are changed. */
+    public Routes withRules(UnaryOperator<List<Rule>> change) {
+        HostMap<Site> changed = sites.map(site -> site.withRules(change.apply(site.rules())));
+        var copy = new Routes(changed, change.apply(list()), trustedProxies);
+        return new Routes(copy, sitesHaveListeners, areUploadsPrivate, former);
+    }
+
     /** Returns the hosts, including wildcards, of the sites that have {@code observe: on}. */
     public Set<String> observedHosts() {
         return sites.values().stream()

@@ -73,6 +73,7 @@ class OwnPortTest {
                 }
             }
             assertThat(rig.ask("GET", HOST, "/")).doesNotContain(PAGE);
+            assertThat(rig.ask("GET", "", "/a")).doesNotContain(PAGE);
         }
     }
 

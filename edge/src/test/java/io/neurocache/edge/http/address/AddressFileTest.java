@@ -1,28 +1,24 @@
 package io.neurocache.edge.http.address;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class AddressFileTest {
-    @TempDir Path folder;
-
-    private AddressFile read(String text) throws IOException {
-        return AddressFile.read(Files.writeString(folder.resolve("list"), text));
+    private static AddressFile read(String text) throws IOException {
+        return AddressFile.parse("list", text);
     }
 
     @ParameterizedTest
@@ -62,11 +58,9 @@ final class AddressFileTest {
     }
 
     @Test
-    void utf16AndLargeFilesAreRefusedWithTheCause() throws IOException {
-        Path wide = Files.writeString(folder.resolve("wide"), "\ufeff10.0.0.1\r\n", UTF_16LE);
-        assertThatThrownBy(() -> AddressFile.read(wide)).hasMessageContaining("UTF-16");
-        assertThatThrownBy(() -> read("\n".repeat(AddressFile.MAX_BYTES + 1)))
-                .hasMessageContaining("16 MiB");
+    void utf16IsRefusedWithTheCause() {
+        var wide = new String("\ufeff10.0.0.1\r\n".getBytes(UTF_16LE), UTF_8);
+        assertThatThrownBy(() -> read(wide)).hasMessageContaining("UTF-16");
     }
 
     @ParameterizedTest

@@ -119,7 +119,7 @@ public final class CertificateLoader {
         } catch (IOException e) {
             problems.add(
                     host
-                            + (old != null
+                            + (old != null && !Origins.isOwn(old)
                                     ? " keeps its old certificate: "
                                     : " is temporarily using a development certificate: ")
                             + StartException.reason(e));

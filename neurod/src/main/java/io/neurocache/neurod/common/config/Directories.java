@@ -7,7 +7,7 @@ import io.neurocache.edge.model.config.Rule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,46 +15,69 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds mistakes in the use of directories as origins. */
 final class Directories {
+    private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
+
     /** Excludes "..", with which a warning could reveal whether any file on the host exists. */
     private static final Pattern FOLDER = Pattern.compile("/?(?!.*\\.\\.)(\\w[\\w./-]*)/\\*\\*");
 
     private Directories() {}
 
-    /** Adds an error for each directory from which visitors could download the node's secrets. */
-    static void checkSecrets(Settings settings, Origins origins, ConfigErrors errors) {
-        Set<Path> folders = origins.files().usableFolders();
-        if (folders.isEmpty()) {
-            return;
+    /**
+     * Returns a configuration whose sites refuse all requests if they serve a directory from which
+     * visitors could download a secret. Such a directory counts as a file that cannot be used.
+     *
+     * @param ofNode the node's own secrets, to which those of the sites are added
+     */
+    static Origins withoutLeaks(Origins origins, Set<Path> ofNode) {
+        SiteFiles files = origins.files();
+        Map<Path, List<Path>> byTarget =
+                files.usableFolders().stream().collect(Collectors.groupingBy(Directories::target));
+        if (byTarget.isEmpty()) {
+            return origins;
         }
+        Set<Path> secrets = new TreeSet<>(ofNode);
+        secrets.addAll(files.paths(NamedFile.Purpose::isSecret));
+        Set<String> leaking = new HashSet<>();
+        for (Path secret : secrets) {
+            Path target = target(secret);
+            for (Path root = target; root != null; root = root.getParent()) {
+                boolean isHidden = Directory.isHidden(root.relativize(target).toString());
+                for (Path folder : byTarget.getOrDefault(root, List.of())) {
+                    if (!isHidden && leaking.add(folder.toString())) {
+                        files.expose(folder, secret);
+                    }
+                }
+            }
+        }
+        return leaking.isEmpty()
+                ? origins
+                : origins.withRoutes(origins.routes().withRules(rules -> guarded(rules, leaking)));
+    }
+
+    private static Path target(Path named) {
+        Path path = named.toAbsolutePath().normalize();
         try {
-            Map<Path, Path> byTarget = new HashMap<>();
-            for (Path folder : folders) {
-                byTarget.put(SharedFiles.real(folder), folder);
-            }
-            for (Path secret : new TreeSet<>(settings.secrets(origins))) {
-                checkSecret(secret, byTarget, errors);
-            }
+            return SharedFiles.real(path);
         } catch (IOException e) {
-            errors.add("origin", StartException.reason(e));
+            // Visitors cannot follow such a link either.
+            LOG.debug("cannot follow the links in {}: {}", path, e.toString());
+            return path;
         }
     }
 
-    private static void checkSecret(Path secret, Map<Path, Path> folders, ConfigErrors errors)
-            throws IOException {
-        Path target = SharedFiles.real(secret.toAbsolutePath().normalize());
-        for (Path root = target; root != null; root = root.getParent()) {
-            Path folder = folders.get(root);
-            if (folder != null && !Directory.isHidden(root.relativize(target).toString())) {
-                errors.add(
-                        "origin " + ConfigErrors.quoted(folder.toString()),
-                        "visitors could download "
-                                + secret
-                                + "; serve a directory that contains only public files");
-            }
-        }
+    private static List<Rule> guarded(List<Rule> rules, Set<String> leaking) {
+        return rules.stream()
+                        .flatMap(rule -> Stream.ofNullable(rule.directory()))
+                        .anyMatch(directory -> leaking.contains(directory.path()))
+                ? Stream.concat(Stream.of(SiteFiles.REFUSAL), rules.stream()).toList()
+                : rules;
     }
 
     /**

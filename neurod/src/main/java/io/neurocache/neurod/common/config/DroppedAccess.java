@@ -1,7 +1,9 @@
 package io.neurocache.neurod.common.config;
 
 import io.neurocache.base.Plural;
+import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.FixedResponse;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
@@ -51,6 +53,7 @@ public final class DroppedAccess {
                 }
             }
         }
+        published(old, next).forEach(host -> found.add("listen", host));
         if (!next.routes().list().isEmpty()) {
             found.compare("\"origins\"", old.routes().list(), next.routes().list());
         }
@@ -58,6 +61,35 @@ public final class DroppedAccess {
             found.add("private-uploads", "/cache/");
         }
         return found.dropped.entrySet().stream().map(DroppedAccess::describe).toList();
+    }
+
+    /**
+     * Returns the hosts that were served only at specific addresses, such as loopback or a VPN's,
+     * and that other machines can then reach at another address without an {@code allow} list.
+     */
+    public static List<String> published(Origins old, Origins next) {
+        Map<String, Site> before = old.routes().sites().byHost();
+        return next.routes().sites().byHost().entrySet().stream()
+                .filter(site ->
+                        gainsAddress(
+                                before.getOrDefault(site.getKey(), site.getValue()),
+                                site.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static boolean gainsAddress(Site old, Site next) {
+        List<HostPort> before = old.listeners().stream().map(Listener::address).toList();
+        List<String> known = before.stream().map(HostPort::host).toList();
+        return !before.isEmpty()
+                && before.stream().noneMatch(HostPort::isWildcard)
+                && next.listeners().stream()
+                        .map(Listener::address)
+                        .anyMatch(
+                                address -> !address.isLoopback() && !known.contains(address.host()))
+                && next.rules().stream()
+                        .noneMatch(rule -> rule.source().isSite() && rule.has(RouteKey.ALLOW));
     }
 
     private void compare(String host, List<Rule> before, List<Rule> after) {

@@ -98,8 +98,11 @@ public record Origins(
                 .allMatch(site -> known.find(site).equals(Preset.of(site.rules())))) {
             return this;
         }
-        Routes changed =
-                routes.withSites(site -> isRecognizable(site) ? known.applyTo(site) : site);
+        return withRoutes(
+                routes.withSites(site -> isRecognizable(site) ? known.applyTo(site) : site));
+    }
+
+    Origins withRoutes(Routes changed) {
         return new Origins(
                 changed,
                 listeners,

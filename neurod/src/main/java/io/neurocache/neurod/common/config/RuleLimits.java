@@ -72,9 +72,7 @@ final class RuleLimits {
 
     private void checkFile(Node root) {
         Node sites = value(root, "sites");
-        if (value(root, SiteDefaults.KEY) instanceof Node defaults) {
-            ofDefaults = Count.of(defaults);
-        }
+        SiteEditor.value(root, SiteDefaults.KEY).ifPresent(node -> ofDefaults = Count.of(node));
         if (sites instanceof MappingNode byHost) {
             limit(sites, "the file", byHost.getValue().size(), Routes.MAX_SITES, "sites");
             byHost.getValue().forEach(site -> checkSite(site.getKeyNode(), site.getValueNode()));

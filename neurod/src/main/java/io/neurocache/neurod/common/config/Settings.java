@@ -148,11 +148,12 @@ public record Settings(
      *
      * @param replaced the text of the current configuration, whose rules and files may stay even if
      *     they cannot be used
+     * @return the parsed configuration
      * @throws ConfigException if the text or any of those files is invalid
      */
-    public void checkClusterOrigins(String text, String replaced) throws ConfigException {
+    public Origins checkClusterOrigins(String text, String replaced) throws ConfigException {
         var errors = new ConfigErrors();
-        Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
+        Origins parsed = withoutLeaks(OriginsFile.parseShared(text, sharedFiles, errors));
         if (errors.flaws().stream().anyMatch(RuleFlaw::isError)
                 || !errors.files.introducedSince(SiteFiles.NONE).isEmpty()) {
             ConfigErrors existing = ConfigErrors.forUse();
@@ -160,7 +161,8 @@ public record Settings(
             errors.rejectFlaws(existing.flaws());
             errors.rejectFiles(errors.files, existing.files);
         }
-        requireUsable(parsed, errors);
+        throwIfAny(errors);
+        return parsed;
     }
 
     /**
@@ -173,12 +175,35 @@ public record Settings(
     public Origins parseClusterOrigins(String text, Origins active) throws ConfigException {
         ConfigErrors errors = ConfigErrors.forUse(active.files());
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
-        requireUsable(parsed, errors);
-        return parsed;
+        throwIfAny(errors);
+        return withoutLeaks(parsed);
     }
 
-    private void requireUsable(Origins shared, ConfigErrors errors) throws ConfigException {
-        Directories.checkSecrets(this, shared, errors);
+    /**
+     * Returns the active configuration with the current contents of the files that it names.
+     *
+     * @throws ConfigException if the configuration has become unusable on this node
+     */
+    public Origins parseAgain(Origins active) throws ConfigException {
+        if (active.text().isEmpty()) {
+            return active;
+        }
+        if (originsFile == null && !active.file().equals(Origins.COMMAND_LINE)) {
+            return parseClusterOrigins(active.text(), active);
+        }
+        ConfigErrors errors = ConfigErrors.forUse(active.files());
+        Origins parsed = OriginsFile.parse(Path.of(active.file()), active.text(), errors);
+        errors.throwIfAny();
+        return withoutLeaks(parsed);
+    }
+
+    private Origins withoutLeaks(Origins parsed) {
+        Set<Path> secrets = ownFiles(certificates, raftSecurity, originsFile);
+        secrets.add(dataDirectory);
+        return Directories.withoutLeaks(parsed, secrets);
+    }
+
+    private static void throwIfAny(ConfigErrors errors) throws ConfigException {
         errors.rename(OriginsFile.SHARED.toString(), CLUSTER_ORIGINS);
         errors.throwIfAny();
     }
@@ -192,30 +217,20 @@ public record Settings(
      *     own file {@linkplain Origins#checkAgainst may not replace} the active configuration
      */
     public Origins readOrigins(Origins active) throws ConfigException {
-        var errors =
-                originsFile == null
-                        ? ConfigErrors.forUse(active.files())
-                        : new ConfigErrors(active.files());
-        Origins read;
         if (originsFile != null) {
-            read = OriginsFile.read(originsFile, errors);
-        } else if (usesClusterOrigins()) {
-            read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
-        } else if (origins.text().isEmpty()) {
-            return origins;
-        } else {
-            // The text is unchanged, but a folder may have vanished or returned.
-            read =
-                    origins.file().equals(Origins.COMMAND_LINE)
-                            ? OriginsFile.parse(CommandLineSites.FILE, origins.text(), errors)
-                            : OriginsFile.parseShared(origins.text(), sharedFiles, errors);
-        }
-        Directories.checkSecrets(this, read, errors);
-        errors.throwIfAny();
-        if (originsFile != null) {
+            var errors = new ConfigErrors(active.files());
+            Origins read = withoutLeaks(OriginsFile.read(originsFile, errors));
+            errors.throwIfAny();
             read.checkAgainst(active);
+            return read;
         }
-        return read;
+        if (!usesClusterOrigins()) {
+            return parseAgain(active);
+        }
+        ConfigErrors errors = ConfigErrors.forUse(active.files());
+        Origins read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
+        errors.throwIfAny();
+        return withoutLeaks(read);
     }
 
     /**
@@ -223,20 +238,16 @@ public record Settings(
      * configuration is active.
      */
     public Set<Path> files(Origins sites) {
-        Set<Path> files = ownFiles();
+        Set<Path> files = ownFiles(certificates, raftSecurity, originsFile);
         files.addAll(sites.files().paths(_ -> true));
         return files;
     }
 
-    /** Returns the files and folders that visitors must not be able to download. */
-    Set<Path> secrets(Origins sites) {
-        Set<Path> secrets = ownFiles();
-        secrets.add(dataDirectory);
-        secrets.addAll(sites.files().paths(NamedFile.Purpose::isSecret));
-        return secrets;
-    }
-
-    private Set<Path> ownFiles() {
+    /** Returns a modifiable set of the files that the node's options name. */
+    static Set<Path> ownFiles(
+            CertificateSource certificates,
+            SecurityFiles raftSecurity,
+            @Nullable Path originsFile) {
         Set<Path> files = new HashSet<>();
         if (certificates instanceof CertificateSource.Files(Path certificate, Path key)) {
             Collections.addAll(files, certificate, key);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -100,6 +101,10 @@ final class SettingsReader {
         JoinSettings join = join(ports.raft(), raftSecurity, identity, ports.closed());
         String zone = listed == null ? join.identity().zone() : listed.zone();
         Duration drainDelay = ports.edge().isLoopback() ? Duration.ZERO : REMOTE_DRAIN_DELAY;
+        CertificateSource certificates = certificates(dataDirectory);
+        Set<Path> secrets = Settings.ownFiles(certificates, raftSecurity, originsFile);
+        secrets.add(dataDirectory);
+        Origins origins = Directories.withoutLeaks(initial.origins(), secrets);
         Settings settings =
                 new Settings(
                         nodesFile == null ? join.identity().id() : id,
@@ -114,11 +119,11 @@ final class SettingsReader {
                         nodes.list(),
                         nodes.timing(),
                         ports.edge(),
-                        certificates(dataDirectory),
+                        certificates,
                         limits(nodes, disks),
                         originsFile,
                         initial.arguments(),
-                        initial.origins(),
+                        origins,
                         sharedFiles,
                         value(Flag.DRAIN_DELAY, Units.durations("0s", "10m"), drainDelay),
                         log(),
@@ -128,10 +133,14 @@ final class SettingsReader {
                         join,
                         options);
 
-        Directories.checkSecrets(settings, initial.origins(), errors);
+        // A folder on the command line is introduced by the first start that names it.
+        origins.files().introducedSince(SiteFiles.NONE).stream()
+                .filter(each -> sites.paths().contains(each.file().path().toString()))
+                .filter(each -> !recordedPaths.contains(each.file().path().toString()))
+                .forEach(each -> errors.add(Origins.COMMAND_LINE, each.reason()));
         if (options.isCheck()) {
             errors.rejectFlaws(List.of());
-            errors.rejectFiles(errors.files, SiteFiles.NONE);
+            errors.rejectFiles(origins.files(), SiteFiles.NONE);
         }
         errors.throwIfAny();
         return settings;

@@ -5,8 +5,11 @@ import io.neurocache.edge.model.config.FixedResponse;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A setting with a single value acts as if it were written in each site that neither sets nor
  * lifts it, and so takes precedence over a preset. The settings that add up, such as {@code deny},
- * form one more rule after all of a site's others. The routes come after a site's own routes.
+ * form one more rule after all of a site's others. The routes come after a site's own routes,
+ * except for those that refuse requests.
  */
 final class SiteDefaults {
     static final String KEY = "defaults";
@@ -39,13 +43,13 @@ final class SiteDefaults {
     private final Rule settings;
     private final List<Rule> routes = new ArrayList<>();
 
-    /** The rules with which every site refuses its requests if these settings lack a file. */
-    private final List<Rule> guards;
+    /** The settings that lack a file which protects the sites, with "routes" for all routes. */
+    private final Set<String> unprotected = new HashSet<>();
 
     /** Reads the defaults of a file, which need not have any. */
     SiteDefaults(YamlMapping file, RuleReader reader) {
         files = file.errors.files;
-        files.startSite("every site");
+        files.startSite("every site that uses the defaults");
         mapping = file.mapping(KEY, KEYS);
         Rule empty = siteRule(file.line(KEY));
         if (mapping == null) {
@@ -53,8 +57,12 @@ final class SiteDefaults {
         } else {
             rejectKeysOfOneSite(mapping);
             settings = mapping.isValid() ? reader.read(mapping, empty) : empty;
+            unprotected.addAll(files.takeLackingKeys());
             routes.addAll(
                     reader.routes(mapping, route -> new Rule.Source(route.line(), "", false)));
+            if (!files.takeLackingKeys().isEmpty()) {
+                unprotected.add("routes");
+            }
             if (mapping.isValid()) {
                 // Every site has a destination, which its routes may inherit.
                 Rule anySite = settings.with(RouteKey.RESPOND, new FixedResponse(200, ""));
@@ -62,7 +70,6 @@ final class SiteDefaults {
                         Stream.concat(routes.stream(), Stream.of(anySite)).toList(), mapping);
             }
         }
-        guards = files.guards();
     }
 
     private static void rejectKeysOfOneSite(YamlMapping defaults) {
@@ -117,7 +124,8 @@ final class SiteDefaults {
      * @param ownRoutes how many of the first rules are the site's own routes
      */
     void complete(List<Rule> rules, int ownRoutes, YamlMapping site) {
-        boolean isSite = rules.stream().anyMatch(rule -> rule.source().isSite());
+        Optional<Rule> own = rules.stream().filter(rule -> rule.source().isSite()).findFirst();
+        boolean isSite = own.isPresent();
         Rule last = siteRule(settings.source().line());
         for (RouteKey<?> key : settings.keys()) {
             last = addsUp(key) || !isSite ? copied(key, last) : last;
@@ -128,8 +136,31 @@ final class SiteDefaults {
         }
         // A site's route may override one of these routes, so they take no part in the check.
         RuleReader.checkEffects(rules, site);
-        rules.addAll(ownRoutes, routes);
-        rules.addAll(0, guards.isEmpty() ? files.guards() : guards);
+        addRoutes(rules, ownRoutes, own.orElse(last));
+        List<String> lifted = own.orElse(last).get(RouteKey.LIFT, List.of());
+        if (!files.takeLackingKeys().isEmpty() || !lifted.containsAll(unprotected)) {
+            rules.addFirst(SiteFiles.REFUSAL);
+        }
+    }
+
+    /** No route may open what the defaults or the site refuse, unless the site lifts that. */
+    private void addRoutes(List<Rule> rules, int ownRoutes, Rule site) {
+        boolean isClosed = site.isRestriction(RouteKey.RESPOND);
+        rules.addAll(
+                ownRoutes,
+                routes.stream()
+                        .filter(route -> !route.isRestriction(RouteKey.RESPOND))
+                        .filter(route ->
+                                !isClosed
+                                        || route.keys().stream().noneMatch(RouteKey::isDestination))
+                        .toList());
+        if (!site.lifts(RouteKey.RESPOND)) {
+            rules.addAll(
+                    0,
+                    routes.stream()
+                            .filter(route -> route.isRestriction(RouteKey.RESPOND))
+                            .toList());
+        }
     }
 
     /** The lowest {@code max-upload} applies, which a site with a higher one does not expect. */

@@ -30,14 +30,16 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>{@link CertificateLoader} loads and keeps the certificates of sites, because it also renews
- * them while origins.yaml is broken. Any other file is read once, however many sites name it. An instance changes only while its version
- * is being parsed, and is thread-safe once it has been published.
+ * them while origins.yaml is broken. Any other file is read once, however many sites name it. An
+ * instance changes only while its version is being parsed, and is thread-safe once it has been
+ * published.
  */
 public final class SiteFiles {
     /** The files of a node that has no configuration yet. */
     static final SiteFiles NONE = new SiteFiles();
 
-    private static final Rule REFUSAL =
+    /** The first rule of a site that lacks a file which protects it. */
+    static final Rule REFUSAL =
             new Rule(RuleReader.EVERYTHING, Conditions.NONE, Rule.Source.NONE)
                     .with(RouteKey.RESPOND, new FixedResponse(503, "This site is unavailable."))
                     // A list whose file is missing would turn the outage into a 403.
@@ -55,8 +57,8 @@ public final class SiteFiles {
     /** What problems call the site that is being read. */
     private String site = "";
 
-    /** Whether that site lacks a file that protects it. */
-    private boolean isUnprotected;
+    /** The keys for which that site lacks a file that protects it. */
+    private final Set<String> lackingKeys = new HashSet<>();
 
     /** Loads a value from a file that the configuration refers to. */
     interface Reader<T> {
@@ -68,8 +70,8 @@ public final class SiteFiles {
      *
      * @param position the file, line and column of the setting
      * @param reason names the setting and the file, and says what is wrong
-     * @param effect says which site is affected and what it does instead, or is empty if {@link
-     *     CertificateLoader} reports that
+     * @param effect says which site is affected and what it does instead, or is empty if that is
+     *     reported elsewhere
      */
     record Unusable(NamedFile file, String position, String reason, String effect) {
         @Override
@@ -90,15 +92,14 @@ public final class SiteFiles {
     /** Attributes the files that are read from now on to the site with the given description. */
     void startSite(String description) {
         site = description;
-        isUnprotected = false;
+        lackingKeys.clear();
     }
 
-    /**
-     * Returns the rules that must precede all others of the current site. They refuse every request
-     * if the site lacks a file that protects it.
-     */
-    List<Rule> guards() {
-        return isUnprotected ? List.of(REFUSAL) : List.of();
+    /** Returns the keys that have turned out to lack a protecting file since the last call. */
+    Set<String> takeLackingKeys() {
+        Set<String> keys = Set.copyOf(lackingKeys);
+        lackingKeys.clear();
+        return keys;
     }
 
     /** Records that a setting names a file, without reading it. */
@@ -120,7 +121,7 @@ public final class SiteFiles {
         }
         String failure = failures.get(file);
         if (failure != null) {
-            fail(file, position, key + ": " + failure);
+            fail(file, key, position, failure);
         }
         return (T) contents.get(file);
     }
@@ -137,16 +138,35 @@ public final class SiteFiles {
     }
 
     /** Records that a file does not suit the setting at the given position. */
-    void fail(NamedFile file, String position, String reason) {
+    void fail(NamedFile file, String key, String position, String reason) {
         String fallback = file.purpose().fallback;
         if (contents.containsKey(file)) {
             fallback = "keeps the last good contents of a file";
         } else if (fallback.isEmpty()) {
             fallback = "refuses all requests, because it lacks a file";
-            isUnprotected = true;
+            lackingKeys.add(key);
         }
-        unusable.add(
-                new Unusable(file, position, reason, site + " " + fallback));
+        unusable.add(new Unusable(file, position, key + ": " + reason, site + " " + fallback));
+    }
+
+    /**
+     * Records that visitors could download a secret from a folder. A change introduces that by
+     * naming either of the two.
+     */
+    void expose(Path folder, Path secret) {
+        String reason =
+                "origin: visitors could download %s; serve a directory that contains only public files"
+                        .formatted(secret);
+        var served = new NamedFile(Purpose.FOLDER, folder);
+        positions.forEach((file, places) -> {
+            String place = places.iterator().next();
+            if (file.equals(served)) {
+                String effect = "every site that serves " + folder + " refuses all requests";
+                unusable.add(new Unusable(file, place, reason, effect));
+            } else if (file.purpose().isSecret() && file.paths().contains(secret)) {
+                unusable.add(new Unusable(file, place, reason, ""));
+            }
+        });
     }
 
     /** Records a certificate that {@link CertificateLoader} would not be able to use. */

@@ -249,7 +249,7 @@ final class SitesReader {
                     named.failToLoad(file, position, fault);
                 }
             } catch (IOException e) {
-                named.fail(file, position, "cert: " + StartException.reason(e));
+                named.fail(file, "cert", position, StartException.reason(e));
                 isPermitted = false;
             }
         }

@@ -1,5 +1,8 @@
 package io.neurocache.neurod.common.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
 import io.neurocache.base.x509.Certificates;
@@ -12,10 +15,13 @@ import io.neurocache.edge.model.config.Mapping;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.TlsSettings;
+import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.neurod.common.config.NamedFile.Purpose;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -467,8 +473,20 @@ final class YamlMapping implements Mapping {
                             if (isShared() && !isHtml(SharedFiles.real(path))) {
                                 throw new IOException(path + " must be a file named *.html");
                             }
-                            return ErrorPage.read(path);
+                            return new ErrorPage(
+                                    path.toString(), text(path, ErrorPage.MAX_BYTES, ISO_8859_1));
                         }));
+    }
+
+    private static String text(Path file, int maxBytes, Charset charset) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) {
+                throw new IOException(
+                        file + " must not be larger than " + Units.formatSize(maxBytes));
+            }
+            return new String(bytes, charset);
+        }
     }
 
     private static boolean isHtml(Path page) {
@@ -479,8 +497,13 @@ final class YamlMapping implements Mapping {
     public AddressFile addressFile(String key, String name) {
         Path list = path(name);
         return Objects.requireNonNullElse(
-                read(key, new NamedFile(Purpose.ADDRESSES, list), AddressFile::read),
-                AddressFile.empty(list));
+                read(
+                        key,
+                        new NamedFile(Purpose.ADDRESSES, list),
+                        path ->
+                                AddressFile.parse(
+                                        path.toString(), text(path, AddressFile.MAX_BYTES, UTF_8))),
+                AddressFile.empty(list.toString()));
     }
 
     @Override

@@ -301,8 +301,7 @@ public final class HealthMonitor {
             findings.add(
                     Kind.FILE_UNUSABLE.of(
                             "On n%d, %s.".formatted(raft.status().node(), named(files)),
-                            "Restore the file on that node, which then uses it within seconds."
-                                    + " Other sites are not affected."));
+                            "Repair the file on that node, which then uses it within seconds."));
         }
     }
 

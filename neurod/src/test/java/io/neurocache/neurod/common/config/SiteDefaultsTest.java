@@ -108,6 +108,25 @@ final class SiteDefaultsTest {
         assertThat(route(origins, "b.test", "/img/a").find(RouteKey.TTL)).hasHours(2);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"routes: [{ path: '/**', origin: 3002 }] | true", "lift: respond | false"})
+    void onlyLiftExemptsASiteFromARefusal(String site, boolean isRefused) throws Exception {
+        Origins origins = read("routes: [{ path: '/.git/**', respond: 404 }]", site);
+        assertThat(route(origins, "b.test", "/.git/config").origins().isEmpty())
+                .isEqualTo(isRefused);
+    }
+
+    @Test
+    void aRouteDoesNotOpenASiteThatIsClosed() throws Exception {
+        Origins origins =
+                read(
+                        "defaults: { routes: [{ path: /a, origin: 3000 }] }\n"
+                                + "sites: { b.test: { respond: 403 } }");
+        assertThat(route(origins, "b.test", "/a").origins()).isEmpty();
+    }
+
     @Test
     void theRoutesForOtherHostsGetTheDefaultsToo() throws Exception {
         Origins origins =
@@ -170,6 +189,8 @@ final class SiteDefaultsTest {
                 "ttl: 1m | routes: [{ path: /a, allow: 10.0.0.1 }] | ttl: 1m | allow: 10.0.0.1 |",
                 "ttl: 1m | routes: [{ path: /a, respond: 403 }] | ttl: 1m | ttl: 2m | respond for"
                         + " /a on b.test",
+                "ttl: 1m | listen: [{ http: '10.8.0.1:81' }] | ttl: 1m | ttl: 2m | listen on"
+                        + " b.test",
                 "ttl: 1m | preset: wordpress | ttl: 1m | preset: none |"
             })
     void aDroppedAccessRuleIsFound(

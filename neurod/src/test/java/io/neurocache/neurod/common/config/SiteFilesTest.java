@@ -192,11 +192,32 @@ final class SiteFilesTest {
     }
 
     @Test
-    void everySiteRefusesItsRequestsWithoutAFileOfTheDefaults() throws Exception {
-        deleteFiles();
-        String text = "defaults: { allow: " + files + "/list }\n" + text("origin: 3000");
-        Origins origins = settings().parseClusterOrigins(text, Origins.NONE);
+    void aFolderThatComesToHoldAKeyClosesOnlyItsSite() throws Exception {
+        String site = "origin: @www, cert: @a.pem";
+        Files.delete(files.resolve("www"));
+        Files.createSymbolicLink(files.resolve("www"), files);
+
+        Origins origins = parse(site, Origins.NONE);
         assertThat(route(origins, "a.test").origins()).isEmpty();
+        assertThat(route(origins, "b.test").origins()).hasSize(1);
+        assertThat(origins.files().problems())
+                .singleElement()
+                .asString()
+                .contains("could download");
+        settings().checkClusterOrigins(text(site).replace("3000", "3001"), text(site));
+        for (String before : List.of("origin: @www", "origin: 3000, cert: @a.pem")) {
+            assertThatThrownBy(() -> settings().checkClusterOrigins(text(site), text(before)))
+                    .hasMessageContaining("could download");
+        }
+    }
+
+    @Test
+    void everySiteThatUsesAMissingFileOfTheDefaultsRefusesItsRequests() throws Exception {
+        deleteFiles();
+        String text =
+                "defaults: { allow: " + files + "/list }\n" + text("origin: 3000, lift: allow");
+        Origins origins = settings().parseClusterOrigins(text, Origins.NONE);
+        assertThat(route(origins, "a.test").origins()).hasSize(1);
         assertThat(route(origins, "b.test").origins()).isEmpty();
         assertThat(origins.files().problems()).singleElement().asString().startsWith("every site");
     }
