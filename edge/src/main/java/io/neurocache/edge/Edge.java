@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import java.util.Set;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.neurocache.base.Check;
 import io.neurocache.base.Heartbeat;
@@ -221,6 +222,11 @@ public final class Edge extends EdgeCore {
         siteServers.start(next);
         plan = next;
         return failures;
+    }
+
+    /** Returns the site listeners that are open. */
+    public Set<Listener> openListeners() {
+        return sitePorts().bound().keySet();
     }
 
     /**

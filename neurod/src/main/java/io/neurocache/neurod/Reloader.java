@@ -416,13 +416,15 @@ final class Reloader {
         followCluster();
     }
 
-    private Origins readOrigins() throws ConfigException {
+    private Origins readOrigins() throws ConfigException, IOException {
         if (!hasOwnFile() && shared.number() > 0) {
             return settings.parseClusterOrigins(shared.text(), origins);
         }
         Origins next = settings.readOrigins(origins);
-        if (isLone()) {
-            PortCheck.check(origins, next);
+        List<String> closed =
+                isLone() ? PortCheck.problems(origins, node.edge.openListeners(), next) : List.of();
+        if (!closed.isEmpty()) {
+            throw new IOException(String.join("; ", closed));
         }
         return next;
     }

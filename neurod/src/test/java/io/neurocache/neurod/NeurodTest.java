@@ -190,7 +190,7 @@ final class NeurodTest {
         assertEquals(
                 "error: "
                         + origins
-                        + ":1:1: unknown key \"a\"; accepted: sites, listen, origins,"
+                        + ":1:1: unknown key \"a\"; accepted: sites, defaults, listen, origins,"
                         + " trusted-proxies, acme, notify, private-uploads",
                 lines.getFirst());
         assertThat(lines.getLast()).as(err()).startsWith("hint: ");

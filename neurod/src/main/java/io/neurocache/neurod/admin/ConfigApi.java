@@ -21,7 +21,6 @@ import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.ConfigText;
 import io.neurocache.neurod.common.config.DroppedAccess;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.PortCheck;
 import io.neurocache.neurod.common.config.RemovedSettings;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteEditor;
@@ -45,7 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +62,7 @@ record ConfigApi(
         Settings settings,
         BlockingRequests requests,
         RelayApi relay,
-        Supplier<Origins> active) {
+        Function<Origins, List<String>> portProblems) {
     /** How long to wait for the other nodes to report where their configuration comes from. */
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
@@ -253,7 +252,12 @@ record ConfigApi(
         if (!refusal.isEmpty()) {
             throw new RequestException(409, refusal);
         }
-        requireNone(errorsIn(text, currentText(config.current())));
+        try {
+            Origins next = settings.checkClusterOrigins(text, currentText(config.current()));
+            requireNone(portProblems.apply(next));
+        } catch (ConfigException e) {
+            requireNone(e.errors());
+        }
         requireNone(config.sizeErrors(text));
 
         String conflict =
@@ -326,6 +330,7 @@ record ConfigApi(
         added.removeAll(Set.copyOf(originsIn(before)));
         List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
         warnings.addAll(next.warningsSince(old));
+        warnings.addAll(portProblems.apply(next));
         Set<String> hosts = before.sites().hosts();
         if (!hosts.isEmpty()
                 && !after.sites().hosts().isEmpty()
@@ -398,10 +403,7 @@ record ConfigApi(
 
     private List<String> errorsIn(String text, String replaced) {
         try {
-            Origins next = settings.checkClusterOrigins(text, replaced);
-            if (members.members().size() <= 1) {
-                PortCheck.check(active.get(), next);
-            }
+            settings.checkClusterOrigins(text, replaced);
             return List.of();
         } catch (ConfigException e) {
             return e.errors();

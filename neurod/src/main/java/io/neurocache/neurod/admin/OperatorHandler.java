@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.neurod.common.config.PortCheck;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.Level;
@@ -170,7 +171,7 @@ public final class OperatorHandler implements ExchangeHandler {
                         settings,
                         configs,
                         relayApi,
-                        () -> origins);
+                        next -> members.members().size() <= 1 ? PortCheck.problems(origins, edge.openListeners(), next) : List.of());
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);

@@ -88,8 +88,16 @@ public final class DroppedAccess {
                         .map(Listener::address)
                         .anyMatch(
                                 address -> !address.isLoopback() && !known.contains(address.host()))
-                && next.rules().stream()
-                        .noneMatch(rule -> rule.source().isSite() && rule.has(RouteKey.ALLOW));
+                && !hasAllowList(next);
+    }
+
+    /** The site's own rule comes before that of the defaults, which it may lift. */
+    private static boolean hasAllowList(Site site) {
+        return site.rules().stream()
+                .filter(rule -> rule.source().isSite())
+                .filter(rule -> rule.has(RouteKey.ALLOW) || rule.lifts(RouteKey.ALLOW))
+                .limit(1)
+                .anyMatch(rule -> rule.has(RouteKey.ALLOW));
     }
 
     private void compare(String host, List<Rule> before, List<Rule> after) {

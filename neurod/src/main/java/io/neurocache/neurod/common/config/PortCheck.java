@@ -1,5 +1,7 @@
 package io.neurocache.neurod.common.config;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
@@ -10,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps a change from moving a site to ports that cannot be opened, which would take the site down.
@@ -18,49 +20,55 @@ import java.util.stream.Collectors;
  * so that the change cannot hold back later ones.
  */
 public final class PortCheck {
-    private final Set<Integer> ownPorts;
+    private final Set<Listener> open;
 
     /** Why each address that has been tried cannot be opened, or an empty string if it can. */
     private final Map<HostPort, String> tried = new HashMap<>();
 
-    private PortCheck(Origins active) {
-        ownPorts =
-                active.listeners().stream()
-                        .map(listener -> listener.address().port())
-                        .collect(Collectors.toSet());
+    private PortCheck(Set<Listener> open) {
+        this.open = open;
     }
 
     /**
-     * Checks that each site whose listeners change gets at least one that can be opened.
+     * Describes each site that a change moves to listeners of which none can be opened.
      *
-     * @throws ConfigException if it does not, with a message that names the port
+     * @param open the listeners that the node has opened for the active configuration
      */
-    public static void check(Origins active, Origins next) throws ConfigException {
-        var ports = new PortCheck(active);
-        var errors = new ConfigErrors();
+    public static List<String> problems(Origins active, Set<Listener> open, Origins next) {
+        var ports = new PortCheck(open);
+        Map<String, Site> served = active.routes().sites().byHost();
+        List<String> problems = new ArrayList<>();
         for (Site site : next.routes().sites().values()) {
-            Site old = active.routes().sites().byHost().get(site.hosts().getFirst());
             List<Listener> listeners = site.listeners();
-            if (old != null
+            boolean isServed =
+                    site.hosts().stream()
+                            .flatMap(host -> Stream.ofNullable(served.get(host)))
+                            .anyMatch(old -> !Collections.disjoint(open, old.listeners()));
+            if (isServed
                     && !listeners.isEmpty()
-                    && !old.listeners().equals(listeners)
+                    && Collections.disjoint(open, listeners)
                     && listeners.stream().noneMatch(each -> ports.failure(each).isEmpty())) {
-                errors.add(
-                        "cannot listen on " + listeners.getFirst().address(),
-                        ports.failure(listeners.getFirst())
-                                + "; the site "
-                                + site.hosts().getFirst()
-                                + " would have no open port, so free the port or choose another");
+                problems.add(
+                        "cannot listen on %s: %s; the site %s would have no open port, so free the port before you apply this change"
+                                .formatted(
+                                        listeners.getFirst().address(),
+                                        ports.failure(listeners.getFirst()),
+                                        site.hosts().getFirst()));
             }
         }
-        errors.throwIfAny();
+        return problems;
     }
 
     private String failure(Listener listener) {
         HostPort address = listener.address();
         // The node itself may hold the port until the change, so only the address can be tried.
-        return tried.computeIfAbsent(
-                ownPorts.contains(address.port()) ? address.withPort(0) : address, PortCheck::bind);
+        boolean isOwn = open.stream().anyMatch(each -> overlap(each.address(), address));
+        return tried.computeIfAbsent(isOwn ? address.withPort(0) : address, PortCheck::bind);
+    }
+
+    private static boolean overlap(HostPort one, HostPort other) {
+        return one.port() == other.port()
+                && (one.isWildcard() || other.isWildcard() || one.resolve().equals(other.resolve()));
     }
 
     private static String bind(HostPort address) {

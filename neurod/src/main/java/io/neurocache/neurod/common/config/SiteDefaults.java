@@ -143,24 +143,42 @@ final class SiteDefaults {
         }
     }
 
-    /** No route may open what the defaults or the site refuse, unless the site lifts that. */
+    /**
+     * Adds the routes in their order. Those up to the last refusal go first, so that a site's route
+     * opens what they refuse only if it says so with {@code lift}.
+     */
     private void addRoutes(List<Rule> rules, int ownRoutes, Rule site) {
-        boolean isClosed = site.isRestriction(RouteKey.RESPOND);
-        rules.addAll(
-                ownRoutes,
-                routes.stream()
-                        .filter(route -> !route.isRestriction(RouteKey.RESPOND))
-                        .filter(route ->
-                                !isClosed
-                                        || route.keys().stream().noneMatch(RouteKey::isDestination))
-                        .toList());
-        if (!site.lifts(RouteKey.RESPOND)) {
-            rules.addAll(
-                    0,
-                    routes.stream()
-                            .filter(route -> route.isRestriction(RouteKey.RESPOND))
-                            .toList());
+        List<Rule> added = new ArrayList<>(routes);
+        if (site.lifts(RouteKey.RESPOND)) {
+            added.removeIf(SiteDefaults::refuses);
+        } else if (refuses(site)) {
+            added.removeIf(route ->
+                    route.lifts(RouteKey.RESPOND)
+                            || route.keys().stream().anyMatch(RouteKey::isDestination));
         }
+        int first = added.size();
+        while (first > 0 && !refuses(added.get(first - 1))) {
+            first--;
+        }
+        List<Rule> exemptions = first == 0 ? List.of() : exemptions(rules.subList(0, ownRoutes));
+        rules.addAll(ownRoutes, added.subList(first, added.size()));
+        rules.addAll(0, added.subList(0, first));
+        rules.addAll(0, exemptions);
+    }
+
+    private static boolean refuses(Rule rule) {
+        return rule.isRestriction(RouteKey.RESPOND);
+    }
+
+    /** Repeats each {@code lift: respond} that does not have to yield to the site's own routes. */
+    private static List<Rule> exemptions(List<Rule> ownRoutes) {
+        return ownRoutes.stream()
+                .takeWhile(route -> !route.has(RouteKey.RESPOND))
+                .filter(route -> route.lifts(RouteKey.RESPOND))
+                .map(route ->
+                        new Rule(route.pattern(), route.conditions(), route.source())
+                                .with(RouteKey.LIFT, List.of(RouteKey.RESPOND.name())))
+                .toList();
     }
 
     /** The lowest {@code max-upload} applies, which a site with a higher one does not expect. */
