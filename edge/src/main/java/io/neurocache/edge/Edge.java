@@ -1,6 +1,5 @@
 package io.neurocache.edge;
 
-import java.util.Set;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.neurocache.base.Check;
 import io.neurocache.base.Heartbeat;
@@ -51,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;

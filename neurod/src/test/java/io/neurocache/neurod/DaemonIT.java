@@ -408,9 +408,17 @@ final class DaemonIT {
                     .contains(taken.getLocalPort() + ": address already in use");
             String withAlias =
                     site.replace("{ '*': {", "[{ hosts: [a.test, '*'],").replace("} },", "}],");
-            assertThat(running.send("PUT", "/admin/config", withAlias.formatted(taken.getLocalPort())))
+            assertThat(
+                            running.send(
+                                    "PUT",
+                                    "/admin/config",
+                                    withAlias.formatted(taken.getLocalPort())))
                     .contains("would have no open port");
-            assertThat(running.send("PUT", "/admin/config?dry-run=true", site.formatted(taken.getLocalPort())))
+            assertThat(
+                            running.send(
+                                    "PUT",
+                                    "/admin/config?dry-run=true",
+                                    site.formatted(taken.getLocalPort())))
                     .startsWith("200")
                     .contains("address already in use");
             assertEquals(1, running.node.clusterConfig.current().number());

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.neurod.common.config.PortCheck;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.Level;
@@ -35,6 +34,7 @@ import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.cluster.join.JoinApi;
 import io.neurocache.neurod.cluster.recognition.CookieReplicator;
 import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.PortCheck;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.http.BlockingRequests;
 import io.neurocache.neurod.common.http.EncodedBody;
@@ -171,7 +171,10 @@ public final class OperatorHandler implements ExchangeHandler {
                         settings,
                         configs,
                         relayApi,
-                        next -> members.members().size() <= 1 ? PortCheck.problems(origins, edge.openListeners(), next) : List.of());
+                        next ->
+                                members.members().size() <= 1
+                                        ? PortCheck.problems(origins, edge.openListeners(), next)
+                                        : List.of());
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);

@@ -1,12 +1,12 @@
 package io.neurocache.neurod.common.config;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -68,7 +68,9 @@ public final class PortCheck {
 
     private static boolean overlap(HostPort one, HostPort other) {
         return one.port() == other.port()
-                && (one.isWildcard() || other.isWildcard() || one.resolve().equals(other.resolve()));
+                && (one.isWildcard()
+                        || other.isWildcard()
+                        || one.resolve().equals(other.resolve()));
     }
 
     private static String bind(HostPort address) {

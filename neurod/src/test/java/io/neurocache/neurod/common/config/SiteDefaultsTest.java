@@ -111,7 +111,11 @@ final class SiteDefaultsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"routes: [{ path: '/**', origin: 3002 }] | true", "lift: respond | false", "routes: [{ path: '/.git/**', lift: respond }] | false"})
+            value = {
+                "routes: [{ path: '/**', origin: 3002 }] | true",
+                "lift: respond | false",
+                "routes: [{ path: '/.git/**', lift: respond }] | false"
+            })
     void onlyLiftExemptsASiteFromARefusal(String site, boolean isRefused) throws Exception {
         Origins origins = read("routes: [{ path: '/.git/**', respond: 404 }]", site);
         assertThat(route(origins, "b.test", "/.git/config").origins().isEmpty())
@@ -121,7 +125,10 @@ final class SiteDefaultsTest {
     @Test
     void anExceptionKeepsItsPlaceBeforeARefusal() throws Exception {
         Origins origins =
-                read("routes: [{ path: '/.well-known/**', lift: respond }, { path: '/.*/**', respond: 404 }]", "ttl: 1m");
+                read(
+                        "routes: [{ path: '/.well-known/**', lift: respond }, { path: '/.*/**',"
+                                + " respond: 404 }]",
+                        "ttl: 1m");
         assertThat(route(origins, "b.test", "/.well-known/security.txt").origins()).hasSize(1);
         assertThat(route(origins, "b.test", "/.git/config").origins()).isEmpty();
     }
@@ -199,7 +206,8 @@ final class SiteDefaultsTest {
                         + " /a on b.test",
                 "ttl: 1m | listen: [{ http: '10.8.0.1:81' }] | ttl: 1m | ttl: 2m | listen on"
                         + " b.test",
-                "allow: 10.0.0.1 | lift: allow, listen: [{ http: '127.0.0.1:81' }] | allow: 10.0.0.1 | lift: allow | listen on b.test",
+                "allow: 10.0.0.1 | lift: allow, listen: [{ http: '127.0.0.1:81' }] | allow:"
+                        + " 10.0.0.1 | lift: allow | listen on b.test",
                 "ttl: 1m | preset: wordpress | ttl: 1m | preset: none |"
             })
     void aDroppedAccessRuleIsFound(
