@@ -24,6 +24,7 @@ import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.tls.AcmeCertificates;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.server.ListenException;
@@ -589,7 +590,7 @@ final class DaemonIT {
     }
 
     @Test
-    void startsEvenIfAClusterConfigFileIsMissing() throws Exception {
+    void startsEvenIfTheClusterConfigCannotBeUsed() throws Exception {
         options.remove("--origins");
         Path authority = directory.resolve("data/tls/ca.pem");
         Path clients = directory.resolve("clients.pem");
@@ -603,7 +604,7 @@ final class DaemonIT {
             apply(running.node, site);
             running.awaitReport(1, "");
         }
-        Files.delete(clients);
+        options.remove("--file-dirs");
 
         try (Running running = start()) {
             assertThat(running.awaitReloadError()).contains("clients.pem");
@@ -895,7 +896,9 @@ final class DaemonIT {
     void badCertificateDoesNotBlockOtherCertificates() throws Exception {
         Path lost = directory.resolve("a.pem");
         Path other = directory.resolve("b.pem");
-        ServerCertificate first = writeCertificate(other, "b.example.com");
+        // Any certificate that does not come from a development CA will do.
+        ServerCertificate first = AcmeCertificates.ofChallenge("b.example.com", "proof");
+        Files.writeString(other, PemFiles.encode(first));
         start().close();
         // Reading a directory fails even for root.
         Files.createDirectories(Acme.file(directory.resolve("data/tls"), "c.example.com"));
