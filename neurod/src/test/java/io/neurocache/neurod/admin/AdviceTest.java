@@ -12,7 +12,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import java.io.IOException;
@@ -80,7 +80,7 @@ class AdviceTest {
     private void activate(String text) throws Exception {
         configuration = text;
         Path file = Files.writeString(folder.resolve("origins.yaml"), text);
-        rig.edge().activate(OriginsFile.read(file).routes());
+        rig.edge().activate(TestOrigins.read(file).routes());
         rig.pass(Duration.ofSeconds(1));
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Obstacle.Kind;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +20,7 @@ class AdvisorTest {
         String yaml =
                 "sites: { a.example: { origin: 'localhost:1', preset: %s } }"
                         .formatted(preset.label());
-        var origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        var origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
         return Advisor.forPages(origins.routes().sites().find("a.example"), true)
                 .advise(new Obstacle(kind, name))
                 .inWords();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.neurod.common.config.ConfigException;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -145,7 +145,7 @@ class AuditsTest {
                 "sites: [{ hosts: a.test, origin: 'localhost:1', routes: [{ path: /a, %s }] }]"
                         .formatted(setting);
         Path file = Files.writeString(folder.resolve("origins.yaml"), text);
-        assertThatThrownBy(() -> OriginsFile.read(file))
+        assertThatThrownBy(() -> TestOrigins.read(file))
                 .isInstanceOfSatisfying(
                         ConfigException.class,
                         e -> assertThat(e.errors().toString()).contains(setting.split(":", 2)[0]));

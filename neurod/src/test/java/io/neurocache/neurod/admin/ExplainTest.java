@@ -24,7 +24,7 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.predict.warm.Forecast;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -228,7 +228,7 @@ class ExplainTest {
     }
 
     private Origins origins(String text) throws Exception {
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text));
     }
 
     private Origins origins(FakeOrigin origin) throws Exception {
@@ -1218,7 +1218,7 @@ class ExplainTest {
         String text =
                 "sites: { '*': { origin: '%s', http: serve, observe: on } }"
                         .formatted(origin.address());
-        return OriginsFile.read(Files.writeString(folder.resolve("observed.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("observed.yaml"), text)).routes();
     }
 
     @Test

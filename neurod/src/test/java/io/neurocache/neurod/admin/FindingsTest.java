@@ -16,9 +16,9 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.monitoring.traffic.PageCounts;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
@@ -102,7 +102,7 @@ class FindingsTest {
     }
 
     private Routes parse() throws Exception {
-        var origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
+        var origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text));
         routes = origins.routes();
         return routes;
     }
@@ -481,7 +481,7 @@ class FindingsTest {
 
     private void startRecognized(Preset preset) throws Exception {
         start();
-        var origins = OriginsFile.read(folder.resolve("origins.yaml"));
+        var origins = TestOrigins.read(folder.resolve("origins.yaml"));
         var site = origins.recognizableSites().getFirst();
         routes = origins.with(Recognitions.NONE.with(site, Optional.of(preset))).routes();
         rig.edge().activate(routes);

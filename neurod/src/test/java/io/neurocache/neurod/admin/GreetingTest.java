@@ -9,9 +9,9 @@ import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -31,7 +31,7 @@ class GreetingTest {
         try (var origin = FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.send(PAGE)))) {
             String yaml = "sites: [{ hosts: 127.0.0.1, origin: '%s' }]".formatted(origin.address());
             Origins origins =
-                    OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+                    TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
             var known =
                     Recognitions.NONE.with(
                             origins.recognizableSites().getFirst(), Optional.of(Preset.WORDPRESS));

@@ -15,7 +15,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,7 +88,7 @@ class UnfitPagesTest {
         String text =
                 "trusted-proxies: 127.0.0.1\nsites: [{ hosts: 127.0.0.1, origin: '%s', check-hits: off, %s }]"
                         .formatted(origin.address(), settings);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private static boolean isNode(Conversation.Request request) {

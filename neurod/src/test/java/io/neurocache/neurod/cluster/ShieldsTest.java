@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.neurocache.neurod.common.config.ConfigException;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -20,7 +20,7 @@ class ShieldsTest {
     private String problem(String origin, String... zones) throws Exception {
         String text = "sites: [{ hosts: shop.example, preset: wordpress, origin: " + origin + " }]";
         Path file = Files.writeString(folder.resolve("origins.yaml"), text);
-        return Shields.problem(Set.of(zones), OriginsFile.read(file).routes());
+        return Shields.problem(Set.of(zones), TestOrigins.read(file).routes());
     }
 
     @Test

@@ -28,8 +28,8 @@ import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.common.config.ConfigException;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.PrefetchTime;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.WarmedCache.Reason;
@@ -509,7 +509,7 @@ class RefreshTest implements PredictionListener {
                 """
                         .formatted(origin.address(), settings);
         Path origins = Files.writeString(folder.resolve("origins.yaml"), yaml);
-        rig.edge().activate(OriginsFile.read(origins).routes());
+        rig.edge().activate(TestOrigins.read(origins).routes());
     }
 
     @ParameterizedTest

@@ -9,7 +9,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ class EditsTest {
                 "sites: [{ hosts: 127.0.0.1, origin: '%s', preset: %s }]"
                         .formatted(origin.address(), preset);
         Routes routes =
-                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+                TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
         rig = VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply));
         for (String target : cached) {
             rig.get(target);

@@ -12,7 +12,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -551,7 +551,7 @@ class PollsTest {
         String text =
                 "sites: [{ hosts: ['%s'], origin: '%s', http: serve, %s }]"
                         .formatted(hosts, origin.address(), keys);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private void start(String hosts, String keys) throws Exception {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ final class PurgedSite implements AutoCloseable {
                         .formatted(origin.address(), settings);
         this.folder = folder;
         this.routes =
-                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+                TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
         this.rig = VirtualEdge.start(folder, routes);
     }
 

@@ -8,7 +8,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ class RouteCopiesTest {
         String text =
                 yaml.replace("LIVE", '"' + live.address().toString() + '"')
                         .replace("NEW", '"' + other.address().toString() + '"');
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private Routes site(String keys) throws Exception {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ class ClientRoutesTest {
                 """
                         .formatted(proxy, ofOffice, ofOthers);
         Routes routes =
-                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+                TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
         try (VirtualEdge rig = VirtualEdge.start(folder, routes)) {
             for (String office : List.of("203.0.113.7", "2001:db8::7")) {
                 assertThat(rig.get("/a", "X-Forwarded-For", office).body()).startsWith(inside);

@@ -8,7 +8,7 @@ import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.admin.Diagnosis;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ class DirectorySiteTest {
 
     private Routes site(String keys) throws Exception {
         String text = "sites: [{ hosts: '*', %s }]".formatted(keys);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private Path write(String name, String text) throws IOException {

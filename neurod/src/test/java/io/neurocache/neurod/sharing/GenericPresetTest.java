@@ -8,7 +8,7 @@ import io.neurocache.edge.model.insight.PageProblems;
 import io.neurocache.edge.model.insight.PageProblems.Cause;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ class GenericPresetTest {
         String text =
                 "sites: [{ hosts: '*', origin: '%s', preset: generic, %s }]"
                         .formatted(origin.address(), keys);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private static String response(int status, String headers, String body) {
@@ -212,7 +212,7 @@ class GenericPresetTest {
                         .formatted(origin.address(), preset);
         Path file = folder.resolve("other.yaml");
         Files.writeString(file, text);
-        rig.edge().activate(OriginsFile.read(file).routes());
+        rig.edge().activate(TestOrigins.read(file).routes());
         String headers = FakeOrigin.lines(HTML, "ETag: \"1\"", header);
         answer(200, headers, "<html>" + "text ".repeat(1000) + "</html>");
 

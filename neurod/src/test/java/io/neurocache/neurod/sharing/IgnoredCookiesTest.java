@@ -6,7 +6,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ class IgnoredCookiesTest {
                 "sites: [{ hosts: '*', origin: '%s', check-hits: off, pass-cookies: none, ignore-query: gclid, %s }]"
                         .formatted(origin.address(), settings);
         Path file = Files.writeString(folder.resolve("origins.yaml"), text);
-        rig = VirtualEdge.start(folder, OriginsFile.read(file).routes());
+        rig = VirtualEdge.start(folder, TestOrigins.read(file).routes());
     }
 
     @AfterEach

@@ -9,7 +9,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.ConfigException;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class KeysAndOverridesTest {
 
     private Routes site(String keys) throws Exception {
         String text = "sites: [{ hosts: a, origin: '%s', %s }]".formatted(origin.address(), keys);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private static String get(VirtualEdge rig, String... fields) throws IOException {

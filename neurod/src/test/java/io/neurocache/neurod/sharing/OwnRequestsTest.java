@@ -15,7 +15,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ class OwnRequestsTest {
 
     private Routes routes(String keys) throws Exception {
         String text = "sites: [{ hosts: '*', origin: '%s', %s }]".formatted(origin.address(), keys);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     /** Names a page's requester by a render time, the only way in which shared pages may differ. */

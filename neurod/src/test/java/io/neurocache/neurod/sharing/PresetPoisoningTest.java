@@ -6,9 +6,9 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class PresetPoisoningTest {
         String yaml =
                 "sites: [{ hosts: %s, origin: '%s', %s }]"
                         .formatted(HOST, origin.address(), settings);
-        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        Origins origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
         Recognitions known = Recognitions.NONE;
         for (var site : origins.recognizableSites()) {
             known = known.with(site, Optional.of(Preset.DJANGO));

@@ -11,7 +11,7 @@ import io.neurocache.edge.testing.Conversation.Request;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -73,7 +73,7 @@ class ProofTest {
         String text =
                 "trusted-proxies: 127.0.0.1\nsites: [{ hosts: 127.0.0.1, origin: '%s', check-hits: off, %s }]"
                         .formatted(origin.address(), settings);
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
     private static boolean isNode(Request request) {

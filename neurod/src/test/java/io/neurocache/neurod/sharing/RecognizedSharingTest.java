@@ -11,9 +11,9 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ class RecognizedSharingTest {
                   - { hosts: example.com, origin: '%1$s', default-ttl: 1h, preset: none }
                 """
                         .formatted(origin.address());
-        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        Origins origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
         var known =
                 Recognitions.NONE.with(
                         origins.recognizableSites().getFirst(), Optional.of(Preset.WORDPRESS));

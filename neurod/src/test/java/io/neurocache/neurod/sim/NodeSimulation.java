@@ -16,7 +16,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.neurod.common.config.ConfigException;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.neurod.prediction.SimulatedWarmer;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.testing.LoggedErrors;
@@ -730,7 +730,7 @@ origins:
 
     private Routes readRoutes(String text) {
         try {
-            return OriginsFile.read(Files.writeString(directory.resolve("origins.yaml"), text))
+            return TestOrigins.read(Files.writeString(directory.resolve("origins.yaml"), text))
                     .routes();
         } catch (IOException | ConfigException e) {
             throw new AssertionError(e);

@@ -8,7 +8,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ class MaintenancePageTest {
     private void start(String origins, String settings, Duration age) throws Exception {
         String text = "sites: [{ hosts: 127.0.0.1, origin: %s, %s }]".formatted(origins, settings);
         Routes routes =
-                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+                TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
         rig = VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply));
         rig.visitTwice("/page");
         rig.pass(age);

@@ -14,7 +14,7 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.admin.Diagnosis;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -102,7 +102,7 @@ class PresetPagesTest {
                 "sites: [{ hosts: 127.0.0.1, origin: '%s', check-hits: off, %s }]"
                         .formatted(origin.address(), settings);
         Routes routes =
-                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+                TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
         rig = VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply)).inBrowser();
     }
 

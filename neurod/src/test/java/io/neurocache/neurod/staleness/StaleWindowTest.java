@@ -14,7 +14,7 @@ import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.admin.Diagnosis;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ class StaleWindowTest {
         String text =
                 "trusted-proxies: 127.0.0.1\nsites: [{ hosts: example.com, origin: '%s', %s }]"
                         .formatted(origin.address(), settings);
-        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
+        Origins origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text));
         rig.edge().activate(origins.routes());
     }
 

@@ -58,19 +58,6 @@ public final class OriginsFile {
     private OriginsFile() {}
 
     /**
-     * Reads and validates a local origins.yaml. Site certificates are loaded separately, by {@link
-     * CertificateLoader}.
-     *
-     * @throws ConfigException if the file is unreadable or invalid
-     */
-    public static Origins read(Path file) throws ConfigException {
-        ConfigErrors errors = ConfigErrors.forUse();
-        Origins origins = read(file, errors);
-        errors.throwIfAny();
-        return origins;
-    }
-
-    /**
      * Reads a local origins.yaml and returns its valid parts. Any problems are added to {@code
      * errors}.
      */

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.neurod.common.config.Acme;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.testing.TestTimeouts;
 import java.net.URI;
@@ -57,7 +57,7 @@ final class CertificateManagerTest {
 
     private Acme read(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("origins.yaml"), text);
-        return Objects.requireNonNull(OriginsFile.read(file).acme());
+        return Objects.requireNonNull(TestOrigins.read(file).acme());
     }
 
     private CertificateManager start(String... secrets) {

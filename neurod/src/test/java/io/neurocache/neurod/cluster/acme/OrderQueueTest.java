@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.neurod.cluster.acme.OrderQueue.Attempt;
 import io.neurocache.neurod.cluster.acme.OrderQueue.Entry;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.raft.auth.SharedSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class OrderQueueTest {
     private OrderQueue queue(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("origins.yaml"), text);
         return new OrderQueue(
-                Objects.requireNonNull(OriginsFile.read(file).acme()), store, () -> now);
+                Objects.requireNonNull(TestOrigins.read(file).acme()), store, () -> now);
     }
 
     /** Places all orders that are due, and returns their hosts. */

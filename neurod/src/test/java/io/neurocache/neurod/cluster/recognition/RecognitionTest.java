@@ -11,9 +11,9 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.EchoSite;
 import io.neurocache.neurod.common.config.Origins;
-import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -134,7 +134,7 @@ class RecognitionTest {
         for (int site = 0; site < 20; site++) {
             yaml.append("  s%d.test: %s\n".formatted(site, origin.address()));
         }
-        activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
+        activate(TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
 
         recognizer.checkAll();
 
@@ -410,7 +410,7 @@ class RecognitionTest {
             String yaml =
                     "sites: [{ hosts: ['%s'], origin: %s }]"
                             .formatted(hosts.replace(",", "','"), shared.address());
-            activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
+            activate(TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
             recognizer.checkAll();
             assertThat(decisions).hasSize(isRecognized ? 1 : 0);
         }
@@ -459,7 +459,7 @@ class RecognitionTest {
                                 HOST,
                                 origin.address(),
                                 settings.replace("OTHER", other.address().toString()));
-        activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
+        activate(TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
     }
 
     private void activate(Origins configured) {

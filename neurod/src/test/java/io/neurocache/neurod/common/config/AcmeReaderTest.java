@@ -27,7 +27,7 @@ final class AcmeReaderTest {
         Path file = write(text);
         return assertThrows(
                         ConfigException.class,
-                        () -> OriginsFile.read(file).checkAgainst(Origins.NONE))
+                        () -> TestOrigins.read(file).checkAgainst(Origins.NONE))
                 .errors()
                 .stream()
                 .map(error -> error.replace(directory + "/", ""))
@@ -42,12 +42,12 @@ final class AcmeReaderTest {
                 sites:
                   - { hosts: [a.example.com, b.internal, "*.example.com", 10.0.0.1], origin: "http://c" }
                 """;
-        Acme acme = Objects.requireNonNull(OriginsFile.read(write(sites)).acme());
+        Acme acme = Objects.requireNonNull(TestOrigins.read(write(sites)).acme());
 
         assertEquals(Set.of("a.example.com"), acme.hosts());
         assertEquals(Acme.LETS_ENCRYPT, acme.directory());
         String own = "acme: { email: a@b, directory: 'https://ca.internal/dir' }";
-        Acme ofOwn = OriginsFile.read(write(sites.replace("acme: ops@example.com", own))).acme();
+        Acme ofOwn = TestOrigins.read(write(sites.replace("acme: ops@example.com", own))).acme();
         assertEquals(Set.of("a.example.com", "b.internal"), Objects.requireNonNull(ofOwn).hosts());
     }
 
@@ -95,7 +95,7 @@ final class AcmeReaderTest {
             })
     void aChangeMustNotSendAnExampleAddressToLetsEncrypt(
             String host, String acme, boolean isRefused) throws Exception {
-        Origins origins = OriginsFile.read(write("sites: { " + host + ": 1 }\nacme: " + acme));
+        Origins origins = TestOrigins.read(write("sites: { " + host + ": 1 }\nacme: " + acme));
 
         if (isRefused) {
             assertThat(
@@ -118,7 +118,7 @@ final class AcmeReaderTest {
                 sites: [{ hosts: ["*.example.com", "*"], origin: "http://c" }]
                 acme: { email: a@b, rfc2136: { server: ns1, key-name: k, secret: hunter22 } }
                 """;
-        Acme acme = Objects.requireNonNull(OriginsFile.read(write(text)).acme());
+        Acme acme = Objects.requireNonNull(TestOrigins.read(write(text)).acme());
 
         assertEquals(Set.of("*.example.com"), acme.hosts());
         assertEquals(

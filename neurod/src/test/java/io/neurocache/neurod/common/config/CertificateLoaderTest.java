@@ -38,7 +38,7 @@ final class CertificateLoaderTest {
         Files.createDirectory(folder.resolve("acme"));
         Files.writeString(Acme.file(folder, host), PemFiles.encode(issued));
         String text = "sites: { '" + host + "': 'http://a' }";
-        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
+        Origins origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text));
 
         ServerCertificate before = load(origins, host, issued.expiresAt().minusSeconds(1));
         ServerCertificate after = load(origins, host, issued.expiresAt().plusSeconds(1));

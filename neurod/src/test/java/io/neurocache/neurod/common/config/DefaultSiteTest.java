@@ -29,7 +29,7 @@ final class DefaultSiteTest {
     @TempDir Path folder;
 
     private Origins read(String text) throws Exception {
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text));
     }
 
     private static String origin(Routes routes, String host) {

@@ -24,7 +24,7 @@ final class DirectoriesTest {
     }
 
     private Origins read(String site) throws Exception {
-        return OriginsFile.read(
+        return TestOrigins.read(
                 Files.writeString(root.resolve("origins.yaml"), "sites: { a: " + site + " }"));
     }
 

@@ -59,7 +59,7 @@ class DocumentedFilesTest {
                         example.lines());
         if (example.isOfOrigins()) {
             // The files and folders that the examples name do not exist here.
-            assertThat(OriginsFile.read(file).rulesThatCannotMatch()).isEmpty();
+            assertThat(TestOrigins.read(file).rulesThatCannotMatch()).isEmpty();
         } else {
             NodesFileTest.read(file);
         }

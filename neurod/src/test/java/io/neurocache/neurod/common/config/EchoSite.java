@@ -70,7 +70,7 @@ public final class EchoSite implements AutoCloseable {
                                         .address()
                                         .toString());
         Path file = Files.writeString(folder.resolve("origins.yaml"), text);
-        edge = VirtualEdge.start(folder, OriginsFile.read(file).routes());
+        edge = VirtualEdge.start(folder, TestOrigins.read(file).routes());
     }
 
     /** Runs the first configuration on a documentation page that mentions the host. */

@@ -102,7 +102,7 @@ final class GateKeysTest {
         String yaml =
                 text.replace("ORIGIN", "'" + origin.address() + "'")
                         .replace("AUTH", service.address().toString());
-        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        Origins origins = TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
         origins.checkAgainst(Origins.NONE);
         return origins.routes();
     }

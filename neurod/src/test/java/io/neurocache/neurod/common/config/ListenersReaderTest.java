@@ -29,7 +29,7 @@ final class ListenersReaderTest {
 
     private List<String> errors(String text) throws Exception {
         Path file = write(text);
-        return assertThrows(ConfigException.class, () -> OriginsFile.read(file)).errors().stream()
+        return assertThrows(ConfigException.class, () -> TestOrigins.read(file)).errors().stream()
                 .map(error -> error.replace(directory + "/", ""))
                 .toList();
     }
@@ -37,8 +37,8 @@ final class ListenersReaderTest {
     @Test
     void readsListenersAndTheirDefaults() throws Exception {
         String site = "sites: { a.example: 'http://b' }\n";
-        assertEquals(Listener.DEFAULTS, OriginsFile.read(write(site)).listeners());
-        assertEquals(List.of(), OriginsFile.read(write(site + "listen: []")).listeners());
+        assertEquals(Listener.DEFAULTS, TestOrigins.read(write(site)).listeners());
+        assertEquals(List.of(), TestOrigins.read(write(site + "listen: []")).listeners());
         String listen =
                 """
                 listen:
@@ -58,7 +58,7 @@ final class ListenersReaderTest {
                                 0,
                                 List.of(AddressRange.parse("10.0.0.0/8")),
                                 false)),
-                OriginsFile.read(write(site + listen)).listeners());
+                TestOrigins.read(write(site + listen)).listeners());
     }
 
     @Test
@@ -66,10 +66,10 @@ final class ListenersReaderTest {
         String own = "sites:\n  a: { origin: 81, listen: [{ http: '127.0.0.1:80' }] }\n";
         Listener local =
                 new Listener(new HostPort("127.0.0.1", 80), Scheme.HTTP, 0, List.of(), false);
-        assertEquals(List.of(local), OriginsFile.read(write(own)).listeners());
-        assertEquals(List.of(), OriginsFile.read(write("sites: {}\nacme: a@b.org")).listeners());
+        assertEquals(List.of(local), TestOrigins.read(write(own)).listeners());
+        assertEquals(List.of(), TestOrigins.read(write("sites: {}\nacme: a@b.org")).listeners());
 
-        Origins both = OriginsFile.read(write(own + "  b: 82\n"));
+        Origins both = TestOrigins.read(write(own + "  b: 82\n"));
 
         assertThat(both.routes().sites().values())
                 .map(Site::listeners)
@@ -79,7 +79,7 @@ final class ListenersReaderTest {
 
     @Test
     void aRecognizedApplicationKeepsItsListeners() throws Exception {
-        Site site = OriginsFile.read(write("sites: { a: 81 }")).recognizableSites().getFirst();
+        Site site = TestOrigins.read(write("sites: { a: 81 }")).recognizableSites().getFirst();
 
         assertEquals(Listener.DEFAULTS, Recognitions.NONE.applyTo(site).listeners());
     }
@@ -94,7 +94,7 @@ final class ListenersReaderTest {
                   draft.shop.org: { origin: 82, http: serve, listen: [{ http: "127.0.0.1:8088" }] }
                 """;
 
-        assertThat(Objects.requireNonNull(OriginsFile.read(write(file)).acme()).hosts())
+        assertThat(Objects.requireNonNull(TestOrigins.read(write(file)).acme()).hosts())
                 .containsExactly("shop.org");
     }
 

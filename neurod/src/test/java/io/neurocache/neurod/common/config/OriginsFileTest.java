@@ -32,7 +32,7 @@ final class OriginsFileTest {
     @TempDir Path directory;
 
     private Routes read(String text) throws Exception {
-        return OriginsFile.read(Files.writeString(directory.resolve("origins.yaml"), text))
+        return TestOrigins.read(Files.writeString(directory.resolve("origins.yaml"), text))
                 .routes();
     }
 
@@ -40,7 +40,7 @@ final class OriginsFileTest {
     private List<String> errors(byte[] content) throws Exception {
         Path file = Files.write(directory.resolve("origins.yaml"), content);
         ConfigException exception =
-                assertThrows(ConfigException.class, () -> OriginsFile.read(file));
+                assertThrows(ConfigException.class, () -> TestOrigins.read(file));
         return exception.errors().stream().map(f -> f.replace(directory + "/", "")).toList();
     }
 
@@ -333,8 +333,8 @@ final class OriginsFileTest {
 
         assertEquals(
                 List.of(missing + ": no such file"),
-                assertThrows(ConfigException.class, () -> OriginsFile.read(missing)).errors());
-        assertThrows(ConfigException.class, () -> OriginsFile.read(directory));
+                assertThrows(ConfigException.class, () -> TestOrigins.read(missing)).errors());
+        assertThrows(ConfigException.class, () -> TestOrigins.read(directory));
     }
 
     @ParameterizedTest

@@ -167,7 +167,7 @@ final class RuleFlawTest {
     }
 
     private Origins read(String text) throws Exception {
-        return OriginsFile.read(Files.writeString(directory.resolve("origins.yaml"), text));
+        return TestOrigins.read(Files.writeString(directory.resolve("origins.yaml"), text));
     }
 
     private Settings settings(String text, List<String> flags) throws Exception {

@@ -28,7 +28,7 @@ final class SiteDefaultsTest {
     @TempDir Path folder;
 
     private Origins read(String text) throws Exception {
-        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
+        return TestOrigins.read(Files.writeString(folder.resolve("origins.yaml"), text));
     }
 
     private Origins read(String defaults, String site) throws Exception {

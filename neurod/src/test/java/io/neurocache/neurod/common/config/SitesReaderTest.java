@@ -73,7 +73,7 @@ final class SitesReaderTest {
     }
 
     private Routes read(String text) throws Exception {
-        return OriginsFile.read(write(text)).routes();
+        return TestOrigins.read(write(text)).routes();
     }
 
     private List<String> errors(String text) throws Exception {
@@ -367,7 +367,7 @@ final class SitesReaderTest {
         TestCertificates.in(directory).ofHost("*.a.example");
         String files = ", cert: hosts/_.a.example.pem, key: hosts/_.a.example-key.pem }]";
         Origins origins =
-                OriginsFile.read(
+                TestOrigins.read(
                         write(
                                 "sites: [{ hosts: [b.a.example, 127.0.0.1], origin: 'http://b'"
                                         + files));
@@ -740,7 +740,7 @@ final class SitesReaderTest {
                         "  **: compress on; origin http://10.0.0.5:8000, http://10.0.0.6:8000",
                         "routes for other hosts:",
                         "  *.js, host a.example: default-ttl 10m; origin https://b.example"),
-                OriginsFile.read(
+                TestOrigins.read(
                                 write(
                                         SHOP
                                                 + "origins: [{ pattern: '*.js', host: a.example,"

@@ -9,7 +9,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.AddressFormat;
-import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.TestOrigins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -220,7 +220,7 @@ class TrafficCheckTest {
                     "sites: [{ hosts: a, origin: '%s', http: serve, show-maintenance: on }]"
                             .formatted(origin.address());
             Path file = Files.writeString(folder.resolve("origins.yaml"), sites);
-            try (EdgeRig rig = EdgeRig.start(folder, OriginsFile.read(file).routes())) {
+            try (EdgeRig rig = EdgeRig.start(folder, TestOrigins.read(file).routes())) {
                 var check = new TrafficCheck(rig.edge(), AddressFormat.FULL);
                 check.run(new ArrayList<>(), new HashSet<>());
                 for (int i = 0; i < 5; i++) {
