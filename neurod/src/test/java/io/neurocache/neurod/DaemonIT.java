@@ -592,22 +592,20 @@ final class DaemonIT {
     @Test
     void startsEvenIfTheClusterConfigCannotBeUsed() throws Exception {
         options.remove("--origins");
-        Path authority = directory.resolve("data/tls/ca.pem");
-        Path clients = directory.resolve("clients.pem");
+        Path list = Files.writeString(directory.resolve("denied.txt"), "192.0.2.0/24");
         set("--file-dirs", directory);
         String site =
-                ("{ sites: [{ hosts: localhost, origin: 'http://a', client-ca: '%s' }],"
+                ("{ sites: { localhost: 'http://a' }, defaults: { deny: '%s' },"
                                 + " listen: [{ https: '127.0.0.1:%d' }] }")
-                        .formatted(clients, FreePorts.next());
+                        .formatted(list, FreePorts.next());
         try (Running running = start()) {
-            Files.copy(authority, clients);
             apply(running.node, site);
             running.awaitReport(1, "");
         }
         options.remove("--file-dirs");
 
         try (Running running = start()) {
-            assertThat(running.awaitReloadError()).contains("clients.pem");
+            assertThat(running.awaitReloadError()).contains("denied.txt");
             assertFalse(running.servesSites());
             assertEquals(503, running.health());
 

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import java.util.Objects;
 import io.neurocache.edge.http.UrlText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -25,6 +26,12 @@ final class ConfigErrors {
     private final Set<RuleFlaw> flaws = new LinkedHashSet<>();
     private final boolean isForUse;
     private int unlisted;
+
+    /** The errors that affect only the current site, or null if no site is being read. */
+    private @Nullable List<Withheld> withheld;
+
+    /** A setting that is {@link MissingOnNode}. */
+    record Withheld(String subject, String position, String reason) {}
 
     /** Creates a collector for validating a configuration, including its sites' certificates. */
     ConfigErrors() {
@@ -71,6 +78,32 @@ final class ConfigErrors {
         add(position(file, mark), message);
     }
 
+    /**
+     * Adds the error of a setting that is {@link MissingOnNode}. Within a site, it only counts until
+     * {@link #finishSite}.
+     */
+    void add(Withheld error) {
+        if (withheld == null) {
+            add(error.position, error.reason);
+        } else {
+            withheld.add(error);
+        }
+    }
+
+    void startSite() {
+        withheld = new ArrayList<>();
+    }
+
+    /**
+     * Hands the site's withheld errors over to {@link #files}, and returns whether there were any.
+     */
+    boolean finishSite() {
+        List<Withheld> ofSite = Objects.requireNonNull(withheld);
+        withheld = null;
+        ofSite.forEach(files::lack);
+        return !ofSite.isEmpty();
+    }
+
     static String position(String file, @Nullable Mark mark) {
         return mark == null
                 ? file
@@ -113,7 +146,7 @@ final class ConfigErrors {
     }
 
     int count() {
-        return found.size() + unlisted;
+        return found.size() + unlisted + (withheld == null ? 0 : withheld.size());
     }
 
     void throwIfAny() throws ConfigException {

@@ -7,9 +7,10 @@ import java.util.List;
  * A file or folder that a site's setting names.
  *
  * @param paths the absolute path, followed by that of the private key if it is a certificate
- * @param host the host that a site's certificate has to be valid for, or an empty string
+ * @param subject the host that a site's certificate has to be valid for, the subject of a {@link
+ *     MissingOnNode}, or an empty string
  */
-record NamedFile(Purpose purpose, List<Path> paths, String host) {
+record NamedFile(Purpose purpose, List<Path> paths, String subject) {
     /** What a file is used for, which decides what a site does without it. */
     enum Purpose {
         CERTIFICATE("uses a development certificate"),
@@ -20,7 +21,10 @@ record NamedFile(Purpose purpose, List<Path> paths, String host) {
         ORIGIN_AUTHORITIES,
         ORIGIN_CERTIFICATE,
         CREDENTIALS,
-        ADDRESSES;
+        ADDRESSES,
+
+        /** Something that is {@link MissingOnNode}. It has no paths, so it is never accessed. */
+        ENVIRONMENT;
 
         /** What a site does without the file, or an empty string if it refuses all requests. */
         final String fallback;

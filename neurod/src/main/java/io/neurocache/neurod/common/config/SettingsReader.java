@@ -135,6 +135,7 @@ final class SettingsReader {
 
         // A folder on the command line is introduced by the first start that names it.
         origins.files().introducedSince(SiteFiles.NONE).stream()
+                .filter(each -> each.file().purpose() == NamedFile.Purpose.FOLDER)
                 .filter(each -> sites.paths().contains(each.file().path().toString()))
                 .filter(each -> !recordedPaths.contains(each.file().path().toString()))
                 .forEach(each -> errors.add(Origins.COMMAND_LINE, each.reason()));

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.common.config;
 
-import io.neurocache.base.Check;
 import io.neurocache.edge.http.address.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,12 +40,14 @@ public record SharedFiles(List<Path> directories, List<String> arguments) {
      */
     Path check(Path named) {
         Path path = named.normalize();
-        Check.argument(
-                directories.stream().anyMatch(path::startsWith),
-                "must be in "
-                        + this
-                        + ", because all nodes use this configuration; move the file there, or add"
-                        + " its directory to --file-dirs (NEURO_FILE_DIRS) and restart the node");
+        if (directories.stream().noneMatch(path::startsWith)) {
+            throw new MissingOnNode(
+                    path.toString(),
+                    "must be in "
+                            + this
+                            + ", because all nodes use this configuration; move the file there, or add"
+                            + " its directory to --file-dirs (NEURO_FILE_DIRS) and restart the node");
+        }
         return path;
     }
 

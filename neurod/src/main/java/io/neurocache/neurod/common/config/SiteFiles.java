@@ -149,6 +149,15 @@ public final class SiteFiles {
         unusable.add(new Unusable(file, position, key + ": " + reason, site + " " + fallback));
     }
 
+    /** Records that the current site cannot be read, because a setting lacks something. */
+    void lack(ConfigErrors.Withheld error) {
+        var missing = new NamedFile(Purpose.ENVIRONMENT, List.of(), error.subject());
+        name(missing, error.position());
+        unusable.add(
+                new Unusable(
+                        missing, error.position(), error.reason(), site + " refuses all requests"));
+    }
+
     /**
      * Records that visitors could download a secret from a folder. A change introduces that by
      * naming either of the two.

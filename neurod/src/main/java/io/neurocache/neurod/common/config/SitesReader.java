@@ -77,7 +77,11 @@ final class SitesReader {
     }
 
     void read(YamlMapping file) {
+        // A site whose host is an unset variable is left out.
+        file.errors.files.startSite("a site without a host");
+        file.errors.startSite();
         YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
+        file.errors.finishSite();
         if (byHost != null) {
             byHost.names().forEach(key -> readEntry(byHost, key));
             return;
@@ -88,6 +92,7 @@ final class SitesReader {
                 "a site",
                 SITE_KEYS,
                 site -> {
+                    site.errors.startSite();
                     site.require("hosts");
                     List<String> hosts = site.strings("hosts", SitesReader::host);
                     add(site, "hosts", readSite(site, hosts, site.line("hosts")));
@@ -109,6 +114,7 @@ final class SitesReader {
             byHost.addAtKey(key, "host " + ConfigErrors.quoted(key) + ": " + reason);
             return;
         }
+        byHost.errors.startSite();
         YamlMapping settings = byHost.isMapping(key) ? byHost.mapping(key, HOST_KEYS) : null;
         if (settings != null) {
             add(byHost, key, readSite(settings, hosts, byHost.line(key)));
@@ -117,14 +123,18 @@ final class SitesReader {
         byHost.errors.files.startSite(describe(hosts));
         YamlMapping none = byHost.emptyAt(key);
         List<OriginAddress> origins = byHost.origins(key);
+        Rule rule = defaults.base(byHost.line(key));
         if (!origins.isEmpty()) {
-            Rule rule = defaults.base(byHost.line(key)).with(RouteKey.ORIGIN, origins);
-            add(byHost, key, site(none, hosts, Buckets.OF_PROCESS.withAccess(rule, byHost, key)));
+            rule = Buckets.OF_PROCESS.withAccess(rule.with(RouteKey.ORIGIN, origins), byHost, key);
         }
+        add(byHost, key, site(none, hosts, rule));
     }
 
     private static String describe(List<String> hosts) {
-        return hosts.isEmpty() || hosts.getFirst().equals(HostMap.ANY)
+        if (hosts.isEmpty()) {
+            return "a site without a host";
+        }
+        return hosts.getFirst().equals(HostMap.ANY)
                 ? "the default site"
                 : "the site " + hosts.getFirst();
     }
@@ -152,6 +162,13 @@ final class SitesReader {
         boolean needsClientCertificate = readClientAuthority(mapping, hosts, servesHttp);
         List<Rule> routes =
                 reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
+        if (files != null) {
+            hosts.forEach(host -> certificates.put(host, files));
+        }
+        if (mapping.errors.finishSite()) {
+            List<Rule> refusal = List.of(SiteFiles.REFUSAL, defaults.base(own.source().line()));
+            return hosts.isEmpty() ? null : new Site(hosts, servesHttp, false, refusal, listeners);
+        }
         if (!mapping.isValid()) {
             return null;
         }
@@ -164,9 +181,6 @@ final class SitesReader {
 
         if (ofPreset.string("preset", Preset.AUTO::equalsIgnoreCase, true)) {
             recognizable.addAll(hosts);
-        }
-        if (files != null) {
-            hosts.forEach(host -> certificates.put(host, files));
         }
         return new Site(hosts, servesHttp, needsClientCertificate, routes, listeners);
     }

@@ -67,9 +67,10 @@ record Variables(Map<String, String> environment, String prefix) {
         String value = environment.getOrDefault(name, "");
         String fallback = reference.group(2);
         // Reject an empty value, because it would often disable a rule silently.
-        Check.argument(
-                !value.isEmpty() || fallback != null,
-                "the environment variable " + name + " is empty or not set");
+        if (value.isEmpty() && fallback == null) {
+            throw new MissingOnNode(
+                    name, "the environment variable " + name + " is empty or not set");
+        }
         return value.isEmpty() ? fallback : escape.apply(value);
     }
 }

@@ -608,7 +608,13 @@ final class YamlMapping implements Mapping {
                     && !reading.items(expanded).isEmpty()) {
                 reason += "; to match several, " + listForm(reading, text);
             }
-            addAt(node, key + value + ": " + reason);
+            String message = key + value + ": " + reason;
+            if (e instanceof MissingOnNode missing) {
+                String position = ConfigErrors.position(file.toString(), node.getStartMark());
+                errors.add(new ConfigErrors.Withheld(missing.subject, position, message));
+            } else {
+                addAt(node, message);
+            }
             return null;
         }
     }

@@ -107,6 +107,57 @@ final class SiteFilesTest {
         assertThat(restarted.files().problems()).singleElement().asString().contains("refuses");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  a.test: '${NEURO_VAR_UNSET}'",
+                "  a.test: { origin: '${NEURO_VAR_UNSET}', weights: [1, 2] }",
+                "  a.test: { origin: 3000, allow: [10.0.0.1, '${NEURO_VAR_UNSET}'] }",
+                "  a.test: { origin: 3000, listen: [{ http: '${NEURO_VAR_UNSET}' }] }",
+                "  a.test: { origin: 3000, routes: [{ path: '${NEURO_VAR_UNSET}', respond: 403 }] }",
+                "  a.test: { origin: 3000, client-ca: /not/permitted/ca.pem }"
+            })
+    void aSiteThatLacksAVariableOrAPermittedDirectoryRefusesItsRequests(String site)
+            throws Exception {
+        String without = "sites:\n  b.test: 3000\n";
+        String text = without + site + "\n";
+        Files.createDirectory(root.resolve("data"));
+        Files.writeString(root.resolve("data").resolve(Settings.CLUSTER_ORIGINS), text);
+
+        Origins restarted = settings().origins();
+        assertThat(route(restarted, "a.test").origins()).isEmpty();
+        assertThat(route(restarted, "a.test").get(RouteKey.RESPOND).status()).isEqualTo(503);
+        assertThat(route(restarted, "b.test").origins()).hasSize(1);
+        assertThat(restarted.files().problems())
+                .singleElement()
+                .asString()
+                .startsWith("the site a.test refuses all requests");
+
+        Origins changed = settings().checkClusterOrigins(text + "  c.test: 3000\n", text);
+        assertThat(route(changed, "c.test").origins()).hasSize(1);
+        assertThatThrownBy(() -> settings().checkClusterOrigins(text, without))
+                .hasMessageMatching("(?s).*(empty or not set|--file-dirs).*");
+        assertThatThrownBy(() -> settings("--check-config")).isInstanceOf(ConfigException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sites: { '${NEURO_VAR_UNSET}': 3000, b.test: 3000 }",
+                "sites: [{ hosts: '${NEURO_VAR_UNSET}', origin: 1 }, { hosts: b.test, origin: 1 }]"
+            })
+    void aSiteWhoseHostIsAnUnsetVariableIsLeftOut(String text) throws Exception {
+        Origins parsed = settings().parseClusterOrigins(text, Origins.NONE);
+        assertThat(parsed.routes().sites().hosts()).containsExactly("b.test");
+        assertThat(parsed.files().problems()).singleElement().asString().contains("NEURO_VAR_UNSET");
+    }
+
+    @Test
+    void aMissingVariableDoesNotHideAnotherErrorOfItsSite() {
+        assertThatThrownBy(() -> parse("origin: '${NEURO_VAR_UNSET}', ttl: soon", Origins.NONE))
+                .hasMessageContaining("soon");
+    }
+
     @Test
     void anErrorPageFallsBackToTheBuiltInOne() throws Exception {
         String site = "origin: 3000, intercept-errors: on, error-page: @500.html";
