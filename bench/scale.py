@@ -6,7 +6,8 @@ empty node, which has to create those certificates. It is then applied again wit
 and the node is restarted. The hits are for a file of 1 KB on the last site, in the directory in which
 that site's redirects are. They are measured after a warm-up, and exclude the JIT compiler's threads.
 
-The results are printed as a Markdown table. A full run takes about five minutes.
+The results are printed as a Markdown table, followed by the time that it takes to refuse a file with
+too many sites or redirects. A full run takes about five minutes.
 """
 
 import argparse
@@ -18,6 +19,7 @@ import statistics
 import subprocess
 import sys
 import threading
+import time
 from contextlib import ExitStack, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -26,6 +28,7 @@ sys.dont_write_bytecode = True
 from launcher import ROOT, Failure, Node  # noqa: E402
 
 CASES = ["10x0", "100x0", "1000x0", "1x0", "1x1000", "1x10000"]
+OVER_LIMITS = [(1001, 0), (1, 10_001)]
 BODY = bytes(1024)
 CONNECTIONS = 8
 HITS_PER_ROUND = 10_000
@@ -74,15 +77,32 @@ def nanos_by_thread(node: Node) -> dict[str, int]:
     return times
 
 
-def apply_seconds(node: Node, neuroctl: Path, text: str) -> float:
-    before = cpu_seconds(node)
+def apply(node: Node, neuroctl: Path, text: str) -> subprocess.CompletedProcess[str]:
     token = next(node.home.rglob("token")).read_text().strip()
     command = [neuroctl, "--endpoints", node.member["raft"], "config", "apply", node.write("sites.yaml", text)]
-    done = subprocess.run(command, env=os.environ | node.env | {"NEURO_TOKEN": token}, stdin=subprocess.DEVNULL,
+    return subprocess.run(command, env=os.environ | node.env | {"NEURO_TOKEN": token}, stdin=subprocess.DEVNULL,
                           capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
+
+
+def apply_seconds(node: Node, neuroctl: Path, text: str) -> float:
+    before = cpu_seconds(node)
+    done = apply(node, neuroctl, text)
     if done.returncode:
         raise Failure(f"config apply exited with {done.returncode}:\n{done.stdout[-500:]}{done.stderr[-2000:]}")
     return cpu_seconds(node) - before
+
+
+def refusal_seconds(sites: int, redirects: int, programs: Path, port: int) -> float:
+    """Returns how long `config apply` runs before a new node has refused a file that exceeds a limit."""
+    text = configuration(sites, redirects, port + 2, 9)
+    with Node("--slab-size", "64m", ports=(port, port + 1), neurod=programs / "neurod") as node:
+        node.launch()
+        start = time.monotonic()
+        done = apply(node, programs / "neuroctl", text)
+        seconds = time.monotonic() - start
+    if "but the limit is" not in done.stderr:
+        raise Failure(f"the file was not refused:\n{done.stdout[-500:]}{done.stderr[-2000:]}")
+    return seconds
 
 
 def read_response(connection: ssl.SSLSocket) -> None:
@@ -147,6 +167,9 @@ def main() -> None:
         print("| sites | redirects | hit | start | first apply | apply of one change |\n|---|---|---|---|---|---|")
         for sites, redirects in options.cases:
             print(measure(sites, redirects, options.bin, options.port, origin.server_port), flush=True)
+    for sites, redirects in OVER_LIMITS:
+        seconds = refusal_seconds(sites, redirects, options.bin, options.port)
+        print(f"\nA file with {sites:,} x {redirects:,} redirects is refused after {seconds:.2f} s.")
 
 
 if __name__ == "__main__":
