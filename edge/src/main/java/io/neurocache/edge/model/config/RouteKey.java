@@ -350,6 +350,9 @@ public final class RouteKey<T> {
      */
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 
+    /** Whether browsers get cached JPEG and PNG images as AVIF. */
+    public static final RouteKey<Boolean> IMAGES = onOrOff("images").byDefault(false);
+
     /** How long a stale response may be served while it is being revalidated (RFC 5861 §3). */
     public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
             string("stale-while-revalidate", RouteKey::staleWindow)

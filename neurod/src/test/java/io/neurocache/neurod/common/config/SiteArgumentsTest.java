@@ -199,7 +199,7 @@ class SiteArgumentsTest {
                 origin redirect respond rewrite preserve-host map-urls follow-redirects health
                 health-host balance max-requests shield http2 connect-timeout response-timeout
                 restart-timeout allow deny rate-limit basic-auth forward-auth signed-urls max-upload
-                buffer-upload purge-from purge-after purge-on-build max-ttl key-headers compress
+                buffer-upload purge-from purge-after purge-on-build max-ttl key-headers compress images
                 stale-if-error show-maintenance when-partitioned stale-when-partitioned observe
                 headers error-page intercept-errors name
                 """;
