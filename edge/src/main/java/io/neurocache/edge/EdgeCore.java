@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import io.neurocache.edge.model.environment.ImageConverter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
@@ -700,6 +701,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     public String brotliFailure() {
         return compressor.brotliFailure();
+    }
+
+    /**
+     * Sets the converter for the routes that have {@code images} turned on. The caller must close
+     * it before this edge, so that a running conversion ends.
+     */
+    public void convertImagesWith(ImageConverter converter) {
+        compressor.convertImagesWith(converter);
     }
 
     /**

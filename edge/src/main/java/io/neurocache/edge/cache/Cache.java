@@ -197,7 +197,7 @@ public final class Cache {
         var backoff = new UploadBackoff(cluster);
         var stalePolicy = new StalePolicy(cluster, failedRefreshes, fills, upstreams.origins());
         this.errors = new CacheErrors(responses, upstreams::self, features.refusals());
-        this.responder = new Responder(clock, upstreams, allowance);
+        this.responder = new Responder(clock, upstreams, allowance, compressor);
         this.forwarder =
                 new Forwarder(
                         context,
@@ -259,7 +259,6 @@ public final class Cache {
                         context,
                         stored,
                         objects.scrubber(),
-                        compressor,
                         fills,
                         hints,
                         invalidator,

@@ -43,7 +43,6 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -73,7 +72,6 @@ final class Lookup {
     private final CacheObserver cacheEvents;
     private final StoredResponses stored;
     private final Scrubber scrubber;
-    private final Compressor compressor;
     private final ActiveFills fills;
     private final KeyHints hints;
     private final FetchPlanner planner;
@@ -93,7 +91,6 @@ final class Lookup {
             EdgeContext context,
             StoredResponses stored,
             Scrubber scrubber,
-            Compressor compressor,
             ActiveFills fills,
             KeyHints hints,
             Invalidator invalidator,
@@ -110,7 +107,6 @@ final class Lookup {
         this.cacheEvents = context.observer();
         this.stored = stored;
         this.scrubber = scrubber;
-        this.compressor = compressor;
         this.fills = fills;
         this.hints = hints;
         this.planner = new FetchPlanner(clock, hints, fills);
@@ -387,7 +383,6 @@ final class Lookup {
             object.recordHit();
         }
 
-        compressor.submit(object);
         long length = object.bodyLength();
         SelectedResponse response = SelectedResponse.published(object, request.head().fields());
         Outcome fromCache = ttl < 0 ? Outcome.STALE : Outcome.HIT;

@@ -78,6 +78,14 @@ public interface BodyReader {
     }
 
     /**
+     * Returns the stored object that this reader reads, or null if the body is not completely
+     * stored in one piece. The reader retains ownership of the reference.
+     */
+    default @Nullable ObjectRef stored() {
+        return null;
+    }
+
+    /**
      * Returns whether the body may be worth compressing on the fly. Only a sliced body has to be
      * asked, because its metadata does not show whether its slices compress.
      */

@@ -15,24 +15,36 @@ import java.util.List;
  * Describes the compressed copies of a stored response. The copies are stored directly after the
  * original body, in list order.
  *
- * @param isPending whether the response is still waiting to be compressed
+ * @param stage which copies are still to be made
  * @param list at most {@value #MAX_COPIES} copies, in order of preference
  * @param checksum the CRC-32C of the original body, or 0 if there are no copies
  */
-public record CompressedCopies(boolean isPending, List<Copy> list, int checksum) {
+public record CompressedCopies(Stage stage, List<Copy> list, int checksum) {
     /**
      * Indicates that the response is not compressible, or that compressing it saved too little
      * space.
      */
-    public static final CompressedCopies NONE = new CompressedCopies(false, List.of(), 0);
+    public static final CompressedCopies NONE = new CompressedCopies(Stage.DONE, List.of(), 0);
 
     /**
      * Indicates that the response is waiting to be compressed. A sliced response keeps this state,
      * because the copies belong to its slices.
      */
-    public static final CompressedCopies PENDING = new CompressedCopies(true, List.of(), 0);
+    public static final CompressedCopies PENDING = new CompressedCopies(Stage.PENDING, List.of(), 0);
 
-    static final int MAX_COPIES = 8;
+    public static final int MAX_COPIES = 8;
+
+    /** How far the work on a response's copies has come. */
+    public enum Stage {
+        /** No copy has been made yet. */
+        PENDING,
+        /** The quick copies exist. Another request makes a smaller Brotli copy worthwhile. */
+        QUICK,
+        /** No compression is left to do. An image at this stage has not been converted. */
+        DONE,
+        /** The response is an image that has an AVIF copy, or that cannot get one. */
+        CONVERTED
+    }
 
     /**
      * A single compressed copy of the body.
@@ -48,7 +60,9 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
 
     /** Returns the headers of the original response, followed by the headers of each copy. */
     List<Fields> fields(Fields response) {
-        Fields original = equals(NONE) ? response : CompressionRules.ofOriginal(response);
+        // An image gets its Vary header when it is sent, because a peer must not see it.
+        boolean isUnchanged = equals(NONE) || stage == Stage.CONVERTED;
+        Fields original = isUnchanged ? response : CompressionRules.ofOriginal(response);
         List<Fields> all = new ArrayList<>(List.of(original));
         list.forEach(copy ->
                 all.add(CompressionRules.ofCopy(original, copy.coding(), copy.dictionary())));
@@ -62,11 +76,12 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
      * <p>Peers always receive the original, because they make their own compressed copies. Range
      * requests also use the original, so that a client never combines parts with different codings.
      * Finally, the original is used when another site requests a session-specific page, because the
-     * compressed length could leak secrets.
+     * compressed length could leak secrets. An AVIF copy is never chosen here, because it depends
+     * on the route; see {@link SelectedResponse#asImageCopy}.
      */
     static StoredHead choose(StoredHead original, Fields request) {
         int count = original.copyCount();
-        if (count == 0 || needsOriginal(original, request)) {
+        if (count == 0 || original.stage() == Stage.CONVERTED || needsOriginal(original, request)) {
             return original;
         }
         if (request.contains("If-None-Match")) {
@@ -82,9 +97,17 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
                 }
             }
         }
+        return preferred(original, request);
+    }
+
+    private static StoredHead preferred(StoredHead original, Fields request) {
+        int count = original.copyCount();
         long dictionary = DictionaryRules.offered(request);
         int chosen = -1;
         int best = Math.max(1, AcceptEncoding.weight(request, "identity"));
+        if (original.needsDecoding()) {
+            best = Math.max(best, AcceptEncoding.weight(request, AcceptEncoding.GZIP));
+        }
         for (int i = 0; i < count; i++) {
             if (original.dictionary(i) != DictionaryRules.NONE) {
                 if (original.dictionary(i) == dictionary) {
@@ -108,6 +131,11 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
         return AcceptEncoding.weight(request, AcceptEncoding.GZIP)
                         >= Math.max(1, AcceptEncoding.weight(request, "identity"))
                 && !needsOriginal(original, request);
+    }
+
+    /** Returns whether a request may get a delta, by the same rules as for a stored copy. */
+    public static boolean allowsDelta(StoredHead selected, Fields request) {
+        return !needsOriginal(selected, request);
     }
 
     private static boolean needsOriginal(StoredHead original, Fields request) {

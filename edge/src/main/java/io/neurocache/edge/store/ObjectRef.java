@@ -105,6 +105,11 @@ public final class ObjectRef implements Acquired, AutoCloseable {
         store.copyBody(handle(), sink);
     }
 
+    /** Returns the bytes of the compressed copy with the given index. This method may block. */
+    public byte[] readCopy(int index) {
+        return store.read(handle(), head.copy(index));
+    }
+
     /**
      * Returns a copy of at most the first {@code maxBytes} of the body, or null if they are not in
      * memory. This method never blocks.
@@ -116,6 +121,19 @@ public final class ObjectRef implements Acquired, AutoCloseable {
     /** Returns the cache key under which the response is stored. */
     public String cacheKey() {
         return StoredKey.cacheKey(store.slab().key(handle()));
+    }
+
+    /**
+     * Returns the key for {@link ResponseStore#acquire}. Unlike the ID, it stays the same when the
+     * response is revalidated or gets copies.
+     */
+    public byte[] slabKey() {
+        return store.slab().key(handle());
+    }
+
+    /** Returns the hash of the {@link #slabKey}, without allocating. */
+    public long keyHash() {
+        return store.slab().keyHash(handle());
     }
 
     /**

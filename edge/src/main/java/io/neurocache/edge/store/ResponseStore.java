@@ -437,6 +437,23 @@ public final class ResponseStore implements AutoCloseable {
         }
     }
 
+    /** Returns the part of a stored body that holds a copy. This method may block on disk I/O. */
+    byte[] read(long handle, StoredHead copy) {
+        long stored = slab.bodyLength(handle);
+        byte[] bytes = new byte[(int) copy.bodyLength(stored)];
+        long skip = copy.bodyOffset(stored);
+        for (int i = 0, at = 0; at < bytes.length; i++) {
+            int extentBytes = slab.extentLength(handle, i);
+            if (skip < extentBytes) {
+                int length = (int) Math.min(bytes.length - at, extentBytes - skip);
+                slab.buffer(slab.extentOffset(handle, i) + skip, length).get(bytes, at, length);
+                at += length;
+            }
+            skip = Math.max(0, skip - extentBytes);
+        }
+        return bytes;
+    }
+
     /** See {@link ObjectRef#startOfBodyIfLoaded}. */
     byte @Nullable [] startOfBodyIfLoaded(long handle, int maxBytes) {
         byte[] start = new byte[(int) Math.min(maxBytes, bodyLength(handle))];

@@ -1,5 +1,8 @@
 package io.neurocache.edge.store;
 
+import io.neurocache.edge.http.rules.ContentCoding;
+import java.util.List;
+import java.util.Objects;
 import io.neurocache.edge.http.Fields;
 
 /**
@@ -20,6 +23,27 @@ public record SelectedResponse(StoredHead head, BodyReader body, long length) {
         StoredHead chosen = CompressedCopies.choose(object.head(), request);
         StoredBody body = new StoredBody(object, chosen);
         return new SelectedResponse(chosen, body, body.available());
+    }
+
+    /**
+     * Returns the AVIF copy in place of this response, which must be a stored image that {@linkplain
+     * StoredHead#hasImageCopy has one}. The result takes over the reference to the object.
+     */
+    public SelectedResponse asImageCopy() {
+        StoredHead copy = head.copy(0);
+        var reader = new StoredBody(Objects.requireNonNull(body.stored()), copy);
+        return new SelectedResponse(copy, reader, reader.available());
+    }
+
+    /**
+     * Returns a response whose body is a delta that is not stored yet. It does not depend on the
+     * object, of which the caller retains ownership.
+     */
+    public static SelectedResponse ofDelta(ObjectRef object, long dictionary, byte[] delta) {
+        var copy = new CompressedCopies.Copy(ContentCoding.DICTIONARY, delta.length, dictionary);
+        var copies = new CompressedCopies(CompressedCopies.Stage.DONE, List.of(copy), 0);
+        StoredHead head = StoredHead.of(object.head().withCopies(copies)).copy(0);
+        return new SelectedResponse(head, new HeapBody(delta), delta.length);
     }
 
     /** Releases a response that will not be sent. */

@@ -163,6 +163,11 @@ final class StoredBody implements BodyReader {
     }
 
     @Override
+    public ObjectRef stored() {
+        return object;
+    }
+
+    @Override
     public void follow(Runnable onProgress) {
         onProgress.run();
     }

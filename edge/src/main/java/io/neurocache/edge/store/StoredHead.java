@@ -1,5 +1,6 @@
 package io.neurocache.edge.store;
 
+import io.neurocache.edge.store.CompressedCopies.Stage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the applied log index at the time the response was requested
  * bytes 54-61  identity of the route (see Route.identity), or 0 for an uploaded object
- * byte  62     number of compressed copies, or {@value #PENDING} if compression is pending
+ * byte  62     {@value #PENDING} if compression is pending. Otherwise bits 0-3: the number of copies;
+ *              bit 6: the stage is QUICK; bit 5: the stage is CONVERTED
  * bytes 63-66  CRC-32C of the original body, if there are compressed copies
  * bytes 67-68  size of the tags, in 8-byte words
  * from  69     the tags (see TagHashes)
@@ -75,6 +77,10 @@ public final class StoredHead {
     private static final String SURROGATE_LINE = SurrogateControl.NAME + ": ";
 
     private static final int PENDING = 255;
+
+    // An earlier release takes these bits for an invalid count, and fetches the response again.
+    private static final int QUICK_BIT = 0x40;
+    private static final int CONVERTED_BIT = 0x20;
 
     private static final ValueLayout.OfShort SHORT =
             ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -189,7 +195,7 @@ public final class StoredHead {
         boolean isTooRisky = sliced != 0 && freshness.hasEstimatedWindow();
         (isTooRisky ? freshness.withoutStaleWindow() : freshness).writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
-        meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
+        meta.put((byte) (bitsOf(copies.stage()) | count)).putInt(copies.checksum());
         meta.putShort((short) (tags.length / Long.BYTES));
         meta.put(tags);
         for (int i = 0; i < count; i++) {
@@ -199,6 +205,15 @@ public final class StoredHead {
         }
         blocks.forEach(meta::put);
         return meta.array();
+    }
+
+    private static int bitsOf(Stage stage) {
+        return switch (stage) {
+            case PENDING -> PENDING;
+            case QUICK -> QUICK_BIT;
+            case DONE -> 0;
+            case CONVERTED -> CONVERTED_BIT;
+        };
     }
 
     /** Returns this metadata re-encoded with a different freshness and log index. */
@@ -289,7 +304,7 @@ public final class StoredHead {
 
     private static int copyCount(MemorySegment meta) {
         int count = meta.get(ValueLayout.JAVA_BYTE, COPY_COUNT_AT) & 0xFF;
-        return count == PENDING ? 0 : count;
+        return count == PENDING ? 0 : count & ~(QUICK_BIT | CONVERTED_BIT);
     }
 
     /** Decodes the result of {@link #encode}. */
@@ -330,7 +345,7 @@ public final class StoredHead {
 
     /** Returns whether the body must be decoded for a client that does not accept gzip. */
     public boolean needsDecoding() {
-        return (flags & GZIP_BIT) != 0;
+        return (flags & GZIP_BIT) != 0 && copy == ORIGINAL;
     }
 
     /** Returns whether the body is stored separately, in {@link Slices}. */
@@ -503,9 +518,26 @@ public final class StoredHead {
         return meta.get(INT, copyAt(meta, i) + 1 + Integer.BYTES);
     }
 
-    /** Returns whether the response is still waiting to be compressed. */
-    public boolean isPending() {
-        return meta.get(ValueLayout.JAVA_BYTE, COPY_COUNT_AT) == (byte) PENDING;
+    /** Returns how far the work on the response's copies has come. */
+    public Stage stage() {
+        int bits = meta.get(ValueLayout.JAVA_BYTE, COPY_COUNT_AT) & 0xFF;
+        if (bits == PENDING) {
+            return Stage.PENDING;
+        }
+        if ((bits & QUICK_BIT) != 0) {
+            return Stage.QUICK;
+        }
+        return (bits & CONVERTED_BIT) != 0 ? Stage.CONVERTED : Stage.DONE;
+    }
+
+    /** Returns whether the response is an image that has an AVIF copy. */
+    public boolean hasImageCopy() {
+        return stage() == Stage.CONVERTED && copyCount() > 0;
+    }
+
+    /** Returns the coding of the copy that this instance represents, or null for the original. */
+    public @Nullable ContentCoding coding() {
+        return copy == ORIGINAL ? null : coding(copy);
     }
 
     int copyCount() {
@@ -533,14 +565,11 @@ public final class StoredHead {
      * same body must list the same copies.
      */
     public CompressedCopies copies() {
-        if (isPending()) {
-            return CompressedCopies.PENDING;
-        }
         List<CompressedCopies.Copy> list = new ArrayList<>();
         for (int i = 0; i < copyCount(); i++) {
             list.add(new CompressedCopies.Copy(coding(i), copyLength(i), dictionary(i)));
         }
-        return new CompressedCopies(false, list, meta.get(INT, CHECKSUM_AT));
+        return new CompressedCopies(stage(), list, meta.get(INT, CHECKSUM_AT));
     }
 
     /**

@@ -201,7 +201,7 @@ class StoredHeadTest {
     void compressedCopiesFollowTheBodyWithSeparateHeaders() {
         CompressedCopies copies =
                 new CompressedCopies(
-                        false,
+                        CompressedCopies.Stage.DONE,
                         List.of(
                                 new CompressedCopies.Copy(ContentCoding.BROTLI, 20, 0),
                                 new CompressedCopies.Copy(ContentCoding.GZIP, 30, 0)),

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Form;
 import io.neurocache.edge.cache.fill.ResponseRules.Received;
@@ -98,12 +99,14 @@ final class Candidate implements ResponseRules.Space {
         head = StoredHead.of(meta);
         placement = services.fillStore().place(request, choice.selecting());
 
-        // A node recognizes the second request for its owner's copy by the key's outlook.
+        // A node recognizes the second request for its owner's copy by the key's outlook. It keeps
+        // a dictionary at once, because it needs it when the same visitor returns.
         KeyHints hints = services.hints();
         boolean isKnown = demand.isFromOwner() && hints.outlook(request.key()) != null;
         isRequestedOnce =
                 demand.isOneRequestForOwnersCopy()
                         && !(isKnown || isUpload)
+                        && !DictionaryRules.isAdvertised(request.key(), choice.head().fields())
                         && hints.remembers(request, terms, storable.head().fields());
         // The eviction policy sees only one of several requests, and would underrate the response.
         boolean isRequestedAgain = demand.hasOthers() || (isKnown && demand.initiator() != null);

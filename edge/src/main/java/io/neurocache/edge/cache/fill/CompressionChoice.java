@@ -9,7 +9,6 @@ import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.store.compression.Compressor;
 
 /**
  * The decision whether to compress a response after storing it, along with the resulting changes to
@@ -33,10 +32,7 @@ record CompressionChoice(ResponseHead head, Fields selecting, CompressedCopies c
         boolean isCompressed =
                 request.storePolicy().compresses()
                         && provenance == StoredHead.Provenance.ORIGIN
-                        && CompressionRules.isCompressible(head)
-                        && (isSliced
-                                || bodyLength < 0
-                                || CompressionRules.isWorthwhile(bodyLength));
+                        && getsCopies(request.key(), head, bodyLength);
         CompressedCopies copies = isCompressed ? CompressedCopies.PENDING : CompressedCopies.NONE;
         if (Slice.isKey(request.key())) {
             // A slice needs no Vary headers, because it is found through the response that it
@@ -44,12 +40,21 @@ record CompressionChoice(ResponseHead head, Fields selecting, CompressedCopies c
             return new CompressionChoice(head, Fields.EMPTY, copies);
         }
         boolean mayBeDictionary =
-                isCompressed && !isSliced && bodyLength <= Compressor.MAX_SMALL_BYTES;
+                isCompressed && !isSliced && bodyLength <= CompressionRules.MAX_SMALL_BYTES;
         return new CompressionChoice(
                 mayBeDictionary
                         ? DictionaryRules.advertise(request.key(), head, store.freshness())
                         : head,
                 CompressionRules.selecting(head.fields(), request.head().fields()),
                 copies);
+    }
+
+    /** A slice of a body in gzip cannot be decoded on its own, so only unencoded slices qualify. */
+    private static boolean getsCopies(String key, ResponseHead head, long bodyLength) {
+        if (head.fields().contains(Slices.FIELD)) {
+            return CompressionRules.isCompressible(head);
+        }
+        return CompressionRules.getsCopies(head, bodyLength)
+                && (!Slice.isKey(key) || CompressionRules.isCompressible(head));
     }
 }

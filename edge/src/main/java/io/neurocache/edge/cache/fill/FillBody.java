@@ -51,6 +51,7 @@ final class FillBody {
     private volatile BodyReader.State state = BodyReader.State.GROWING;
     private volatile String failure = "the body could not be written to the cache";
     private volatile @Nullable OverflowTail tail;
+    private volatile boolean isPublished;
     private @Nullable Future<?> paceTimer;
 
     /**
@@ -144,6 +145,11 @@ final class FillBody {
     /** Records why the upstream has stopped. The readers still get the bytes that have arrived. */
     void failed(OriginFailure cause) {
         failure = cause.abortCause();
+    }
+
+    /** Records that the body has become a stored object. Any thread may call this method. */
+    void markPublished() {
+        isPublished = true;
     }
 
     /** Marks the body as complete or failed, and notifies the readers. */
@@ -240,6 +246,11 @@ final class FillBody {
         @Override
         public State state() {
             return state;
+        }
+
+        @Override
+        public @Nullable ObjectRef stored() {
+            return isPublished ? object : null;
         }
 
         @Override

@@ -229,6 +229,9 @@ final class FillResponse {
             // without it.
             isAdmitted = head.isSliced() || admission.makeRoom(object.written());
             isPublished = isAdmitted && fillStore.publish(object, placement, purgeGuard);
+            if (isPublished) {
+                body.markPublished();
+            }
         });
     }
 

@@ -1,5 +1,11 @@
 package io.neurocache.edge.cache.response;
 
+import io.neurocache.edge.store.compression.Compressor;
+import io.neurocache.edge.store.ObjectRef;
+import io.neurocache.edge.http.rules.ImageRules;
+import io.neurocache.edge.http.rules.DictionaryRules;
+import io.neurocache.edge.model.config.RouteKey;
+import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -57,16 +63,69 @@ public final class Responder {
     private final SteadyClock clock;
     private final UpstreamSelector upstreams;
     private final OriginAllowance allowance;
+    private final Compressor compressor;
 
     /** Creates a responder that credits the bytes it sends to the given allowance. */
-    public Responder(SteadyClock clock, UpstreamSelector upstreams, OriginAllowance allowance) {
+    public Responder(SteadyClock clock, UpstreamSelector upstreams, OriginAllowance allowance, Compressor compressor) {
         this.clock = clock;
         this.upstreams = upstreams;
         this.allowance = allowance;
+        this.compressor = compressor;
     }
 
-    /** Sends the selected response and takes ownership of it. */
+    /**
+     * Sends the selected response and takes ownership of it. A client may get a converted image or
+     * a new delta in its place, and its request may start the work on further copies.
+     */
     public void send(
+            Exchange exchange,
+            CacheRequest request,
+            SelectedResponse selected,
+            CacheStatus cacheStatus) {
+        if (request.peer() != null) {
+            reply(exchange, request, selected, cacheStatus);
+            return;
+        }
+        SelectedResponse response = withCopies(exchange, request, selected, cacheStatus);
+        long dictionary = DeltaWait.wantedDictionary(request, response.head(), compressor);
+        if (dictionary == DictionaryRules.NONE) {
+            reply(exchange, request, response, cacheStatus);
+        } else {
+            Consumer<SelectedResponse> then = chosen -> reply(exchange, request, chosen, cacheStatus);
+            new DeltaWait(compressor, clock, exchange, response, dictionary, then).start();
+        }
+    }
+
+    /**
+     * Reports a repeated request for a stored response to the compressor. Returns the response's
+     * AVIF copy if the client should get it, and otherwise the response itself.
+     */
+    private SelectedResponse withCopies(
+            Exchange exchange, CacheRequest request, SelectedResponse selected, CacheStatus status) {
+        ObjectRef object = selected.body().stored();
+        if (object == null
+                || (status instanceof CacheStatus.Forwarded fetch
+                        && fetch.sharing() == CacheStatus.Sharing.STORED)) {
+            return selected;
+        }
+        compressor.requested(object);
+        Route route = request.route();
+        Fields sent = exchange.request().fields();
+        if (route == null
+                || !route.get(RouteKey.IMAGES)
+                || !ImageRules.mayGetCopy(sent)
+                || !ImageRules.isConvertible(object.head().response(), object.bodyLength())) {
+            return selected;
+        }
+        compressor.convert(object, route.site());
+        // A browser that already has the original needs no bytes at all.
+        return object.head().hasImageCopy()
+                        && !CompressionRules.isKnown(sent, object.head().fields())
+                ? selected.asImageCopy()
+                : selected;
+    }
+
+    private void reply(
             Exchange exchange,
             CacheRequest request,
             SelectedResponse selected,
@@ -139,6 +198,9 @@ public final class Responder {
         private final SelectedResponse selected;
         private final boolean isDecoded;
 
+        /** Whether this is the original of an image that other clients get as AVIF. */
+        private final boolean variesOnAccept;
+
         /** The headers that are generated for this response, in addition to the stored headers. */
         private final Fields.Builder fields = Fields.builder(MAX_ADDED_HEADERS);
 
@@ -152,6 +214,10 @@ public final class Responder {
                     selected.head().needsDecoding()
                             && cacheRequest.peer() == null
                             && AcceptEncoding.addsGzip(exchange.request().fields());
+            this.variesOnAccept =
+                    selected.head().hasImageCopy()
+                            && selected.head().coding() == null
+                            && cacheRequest.peer() == null;
         }
 
         private void describeToPeer(int self, CacheStatus status) {
@@ -264,7 +330,7 @@ public final class Responder {
         /** Returns whether the client should get gzip although no complete copy is stored yet. */
         private boolean isCompressedOnTheFly() {
             StoredHead head = selected.head();
-            if (!head.isPending()) {
+            if (head.stage() != CompressedCopies.Stage.PENDING || head.needsDecoding()) {
                 return false;
             }
             long length = selected.length();
@@ -362,6 +428,7 @@ public final class Responder {
                     selected.length() != 0 && !exchange.request().method().equals("HEAD");
             if (selected.head().hasCacheStatus()
                     || isDecoded
+                    || variesOnAccept
                     || cacheRequest.differsFromKey()
                     || (isForSurrogate() && selected.head().hasSurrogateControl())) {
                 // Decode the stored headers, because they or their URLs may need rewriting, the
@@ -384,10 +451,10 @@ public final class Responder {
          * Cache-Status} precedes ours.
          */
         private void respondAfter(Fields stored, int status, boolean bodyFollows) {
+            Fields own = isDecoded ? CompressionRules.ofDecoded(stored) : stored;
             Fields.Builder all =
                     cacheRequest
-                            .toVisitor(
-                                    status, isDecoded ? CompressionRules.ofDecoded(stored) : stored)
+                            .toVisitor(status, variesOnAccept ? CompressionRules.ofImage(own) : own)
                             .toBuilder()
                             .addAll(fields.build());
             if (!isForSurrogate()) {

@@ -143,7 +143,7 @@ public final class SliceLookup implements WaitingRequest {
         if (found instanceof ObjectRef object) {
             scrubber.served(object);
             object.recordHit();
-            compressor.submit(object);
+            compressor.requested(object);
             done(SelectedResponse.published(object, Fields.EMPTY));
         } else if (request.route() == null
                 || request.isOnlyIfCached()

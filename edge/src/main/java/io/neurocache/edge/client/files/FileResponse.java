@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.files;
 
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
@@ -28,6 +29,13 @@ record FileResponse(ResponseHead head, long offset, long length) {
      */
     private static final long MAX_CACHED_BYTES = 8 << 20;
 
+    /**
+     * Lets a browser use a file at once, and keep it as a dictionary. Unlike {@code immutable}, a
+     * name that only looks like a hash costs no more than one outdated view.
+     */
+    private static final String USABLE_WHILE_REVALIDATING =
+            "max-age=0, stale-while-revalidate=31536000";
+
     /** Evaluates a request's method, preconditions and range. */
     static FileResponse of(RequestHead request, FileVersion file, StaticSite site, long nowMillis) {
         if (!request.isRead()) {
@@ -53,6 +61,10 @@ record FileResponse(ResponseHead head, long offset, long length) {
                 file.size() > MAX_CACHED_BYTES
                         ? "no-store"
                         : "max-age=" + DirectorySettings.LIFETIME.toSeconds();
+        boolean hasHash = DictionaryRules.hasHash(name);
+        String forNode = ";" + SurrogateControl.DEVICE;
+        // The node itself must not adopt the window that is meant for browsers.
+        String window = hasHash ? ", stale-while-revalidate=0" + forNode : "";
         Fields.Builder fields =
                 Fields.builder()
                         .add("Date", HttpDate.format(nowMillis))
@@ -67,8 +79,8 @@ record FileResponse(ResponseHead head, long offset, long length) {
                                         Math.clamp(file.modified().toEpochMilli(), 0, nowMillis)))
                         .add("Accept-Ranges", "bytes")
                         // Browsers would otherwise estimate a lifetime, and miss the next change.
-                        .add("Cache-Control", "no-cache")
-                        .add(SurrogateControl.NAME, caching + ";" + SurrogateControl.DEVICE)
+                        .add("Cache-Control", hasHash ? USABLE_WHILE_REVALIDATING : "no-cache")
+                        .add(SurrogateControl.NAME, caching + forNode + window)
                         .add("X-Content-Type-Options", "nosniff");
         if (site.mayHoldUploads() && (type.endsWith("html") || type.endsWith("xml"))) {
             fields.add("Content-Security-Policy", "sandbox");

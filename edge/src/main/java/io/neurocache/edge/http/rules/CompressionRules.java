@@ -32,6 +32,12 @@ public final class CompressionRules {
      */
     public static final int MAX_BYTES = 256 << 20;
 
+    /**
+     * The size of the largest body that gets Brotli copies and deltas. For a body in gzip, the
+     * limit also applies to the decoded size.
+     */
+    public static final int MAX_SMALL_BYTES = 8 << 20;
+
     private static final String ACCEPT_ENCODING = "Accept-Encoding";
     private static final String AVAILABLE_DICTIONARY = "Available-Dictionary";
 
@@ -80,16 +86,44 @@ public final class CompressionRules {
     private CompressionRules() {}
 
     /**
-     * Returns whether a response may be compressed. It must have status 200 or 404 and a
+     * Returns whether a response gets compressed copies when it is stored in one piece. A body in
+     * gzip qualifies too, because the node can decode it.
+     *
+     * @param length the length of the body in bytes, or -1 if it is unknown
+     */
+    public static boolean getsCopies(ResponseHead head, long length) {
+        return (length < 0 || isWorthwhile(length))
+                && (needsDecoding(head.fields())
+                        ? length <= MAX_SMALL_BYTES && hasCompressibleContent(head)
+                        : isCompressible(head));
+    }
+
+    /**
+     * Returns whether a response may be compressed as it is. It must have status 200 or 404 and a
      * compressible media type, must not already be encoded, and must not specify {@code
      * no-transform}.
      */
     public static boolean isCompressible(ResponseHead head) {
-        Fields fields = head.fields();
+        return !head.fields().contains("Content-Encoding") && hasCompressibleContent(head);
+    }
+
+    private static boolean hasCompressibleContent(ResponseHead head) {
         return (head.status() == 200 || head.status() == 404)
-                && !fields.contains("Content-Encoding")
-                && isCompressible(fields.first("Content-Type"))
-                && allowsTransform(fields);
+                && isCompressible(head.fields().first("Content-Type"))
+                && allowsTransform(head.fields());
+    }
+
+    /**
+     * Returns whether a response changes so rarely that the slowest Brotli setting is worthwhile.
+     * That is true of static files, and of all files in a directory, whose responses address this
+     * cache by name.
+     */
+    public static boolean deservesBestBrotli(String key, ResponseHead head) {
+        String surrogate = head.fields().first(SurrogateControl.NAME);
+        return head.status() == 200
+                && (StaticFiles.isStatic(key, head.fields())
+                        || (surrogate != null
+                                && surrogate.endsWith(";" + SurrogateControl.DEVICE)));
     }
 
     /** Returns whether the headers of a request or response lack {@code no-transform}. */
@@ -206,16 +240,24 @@ public final class CompressionRules {
 
     /**
      * Returns the headers for a compressed copy. Digests and Accept-Ranges are removed, because
-     * digests and byte ranges always refer to the uncompressed body.
+     * digests and byte ranges always refer to the original body.
      *
      * @param original the headers returned by {@link #ofOriginal}
      * @param dictionary the ID of the compression dictionary, or {@link DictionaryRules#NONE}
      */
     public static Fields ofCopy(Fields original, ContentCoding coding, long dictionary) {
-        Fields.Builder fields = withoutByteFields(original).add("Content-Encoding", coding.token());
+        Fields.Builder fields = 
+                coding == ContentCoding.AVIF
+                        ? withoutByteFields(ofImage(original)).set("Content-Type", ImageRules.AVIF)
+                        : withoutByteFields(original).set("Content-Encoding", coding.token());
         String tag = original.first("ETag");
         return (tag == null ? fields : fields.set("ETag", tagOfCopy(tag, coding, dictionary)))
                 .build();
+    }
+
+    /** Returns the headers for the original of an image that has an AVIF copy. */
+    public static Fields ofImage(Fields fields) {
+        return withVary(fields, "Accept");
     }
 
     /** Removes the headers that are valid only for the exact bytes that the origin sent. */
@@ -255,10 +297,10 @@ public final class CompressionRules {
 
     /**
      * Returns the entity tag for a compressed copy. A weak tag is left unchanged, because it
-     * identifies the content rather than its exact bytes.
+     * identifies the content rather than its exact bytes. A converted image has other content.
      */
     private static String tagOfCopy(String tag, ContentCoding coding, long dictionary) {
-        if (EntityTags.isWeak(tag) || !tag.endsWith("\"")) {
+        if ((EntityTags.isWeak(tag) && coding != ContentCoding.AVIF) || !tag.endsWith("\"")) {
             return tag;
         }
         String id =
@@ -292,6 +334,7 @@ public final class CompressionRules {
      * Returns the headers from which to compute the Vary key of a response. If the origin did not
      * compress although it was asked to, or if the media type does not compress well, the encoding
      * headers are removed from Vary. The response can then serve requests with and without a range.
+     * Available-Dictionary is also removed for gzip, because a peer has added it for its deltas.
      */
     public static Fields selecting(Fields response, Fields request) {
         List<String> vary = Tokens.list(response, "Vary");
@@ -299,10 +342,10 @@ public final class CompressionRules {
                 response.contains("Content-Encoding")
                         || (AcceptEncoding.toOrigin(request).equals(AcceptEncoding.UNENCODED)
                                 && isCompressible(response.first("Content-Type")));
-        if (mayHaveEncoding
-                || !vary.removeIf(name ->
-                        name.equalsIgnoreCase(ACCEPT_ENCODING)
-                                || name.equalsIgnoreCase(AVAILABLE_DICTIONARY))) {
+        boolean isWithoutDictionary = !mayHaveEncoding || needsDecoding(response);
+        if (!vary.removeIf(name ->
+                (!mayHaveEncoding && name.equalsIgnoreCase(ACCEPT_ENCODING))
+                        || (isWithoutDictionary && name.equalsIgnoreCase(AVAILABLE_DICTIONARY)))) {
             return response;
         }
         Fields.Builder fields = response.toBuilder().remove("Vary");

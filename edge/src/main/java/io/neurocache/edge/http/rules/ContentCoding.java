@@ -3,14 +3,16 @@ package io.neurocache.edge.http.rules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The content codings that the node uses to compress cached responses. */
+/** The codings in which the node keeps smaller copies of cached responses. */
 public enum ContentCoding {
     /** Brotli (RFC 7932). */
     BROTLI(1, "br"),
     /** Gzip (RFC 1952). */
     GZIP(2, "gzip"),
     /** Brotli with a shared dictionary that the client already has (RFC 9842). */
-    DICTIONARY(3, "dcb");
+    DICTIONARY(3, "dcb"),
+    /** An image in the AVIF format. Content-Type names it, and Content-Encoding does not. */
+    AVIF(4, "avif");
 
     private static final List<ContentCoding> ALL = List.of(values());
 
@@ -30,7 +32,7 @@ public enum ContentCoding {
         return code;
     }
 
-    /** Returns the name used in the Accept-Encoding and Content-Encoding headers. */
+    /** Returns the name used in entity tags, Accept-Encoding and Content-Encoding. */
     public String token() {
         return token;
     }

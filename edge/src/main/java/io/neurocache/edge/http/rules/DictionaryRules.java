@@ -1,5 +1,6 @@
 package io.neurocache.edge.http.rules;
 
+import java.util.regex.MatchResult;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
@@ -42,7 +43,27 @@ public final class DictionaryRules {
 
     private static final Pattern WITH_QUERY = Pattern.compile(".+\\.(?:js|mjs|css|wasm)");
 
+    private static final Pattern SCRIPT_OR_STYLE = Pattern.compile("\\.(?:js|mjs|css)$");
+    private static final Pattern NAME_PART = Pattern.compile("[A-Za-z0-9]{8,}+");
+
     private DictionaryRules() {}
+
+    /**
+     * Returns whether a path names a script or style sheet that is very unlikely to change in place.
+     * A part of its name must have at least eight characters, and mix letters and digits. This is
+     * stricter than {@link #pattern}, for which a wrong guess does no harm.
+     */
+    public static boolean hasHash(String path) {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        return SCRIPT_OR_STYLE.matcher(name).find()
+                && NAME_PART
+                        .matcher(name)
+                        .results()
+                        .map(MatchResult::group)
+                        .anyMatch(part ->
+                                part.chars().anyMatch(Character::isDigit)
+                                        && part.chars().anyMatch(Character::isLetter));
+    }
 
     /**
      * Returns a URL pattern that matches all versions of a file. Returns null if the URL is not
@@ -78,18 +99,30 @@ public final class DictionaryRules {
         return pattern == null
                         || head.status() != 200
                         || fields.contains(USE_AS_DICTIONARY)
-                        || freshness.freshnessLifetimeMillis() < MIN_LIFETIME_MILLIS
+                        || !isKeptLongEnough(fields, freshness)
                 ? head
                 : head.withFields(
                         fields.toBuilder().add(USE_AS_DICTIONARY, match(pattern)).build());
     }
 
+    /** A browser also keeps a dictionary for as long as it may use it while revalidating. */
+    private static boolean isKeptLongEnough(Fields fields, Freshness freshness) {
+        if (freshness.freshnessLifetimeMillis() >= MIN_LIFETIME_MILLIS) {
+            return true;
+        }
+        CacheControl.Response forBrowsers =
+                CacheControl.ofResponse(fields.without(line -> !line.isNamed("Cache-Control")));
+        return forBrowsers.staleWhileRevalidate() * 1000 >= MIN_LIFETIME_MILLIS;
+    }
+
     /**
      * Returns whether a response has the Use-As-Dictionary value that {@link #advertise} generates
-     * for the pattern, whether it was added by this node or by a peer.
+     * for the key, whether it was added by this node or by a peer.
      */
-    public static boolean isAdvertised(String pattern, Fields fields) {
-        return match(pattern).equals(fields.first(USE_AS_DICTIONARY));
+    public static boolean isAdvertised(String key, Fields fields) {
+        String value = fields.first(USE_AS_DICTIONARY);
+        String pattern = value == null ? null : pattern(key);
+        return pattern != null && match(pattern).equals(value);
     }
 
     private static String match(String pattern) {

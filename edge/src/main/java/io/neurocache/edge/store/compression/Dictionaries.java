@@ -1,236 +1,160 @@
 package io.neurocache.edge.store.compression;
 
-import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
-import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
-import com.aayushatharva.brotli4j.encoder.Encoder;
-import com.aayushatharva.brotli4j.encoder.PreparedDictionary;
-import io.neurocache.base.LruTable;
-import io.neurocache.base.Sha256;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
-import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
-import io.neurocache.edge.store.StoredKey;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.StoredObjects;
+import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.store.compression.CopyWriter.NewCopy;
+import io.neurocache.edge.store.compression.Versions.Version;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the cached versions of scripts and style sheets so that earlier versions can serve as
- * compression dictionaries for later ones (RFC 9842). A browser that has an earlier version then
- * needs to download only a small delta.
+ * Uses the stored versions of scripts and style sheets as compression dictionaries for other
+ * versions (RFC 9842). A browser that has an earlier version then needs to download only a small
+ * delta. A version that has expired, or whose file has been deleted, is as good as a fresh one.
  *
- * <p>Instances are confined to the compressor's thread.
+ * <p>This class is thread-safe. All methods but {@link #mayHave} block.
  */
 final class Dictionaries {
     private static final Logger LOG = LoggerFactory.getLogger(Dictionaries.class);
 
-    /**
-     * The number of recent versions to remember for each file, since browsers may still have them
-     * cached.
-     */
-    private static final int MAX_VERSIONS = 3;
-
-    /**
-     * The memory limit for the version table, which is enough for about 2,500 URL patterns with all
-     * their versions.
-     */
-    private static final int MAX_TABLE_BYTES = 2 << 20;
-
-    private static final int VERSION_BYTES = 48;
-
-    /**
-     * The maximum size of a dictionary or of a body to encode. Preparing a dictionary requires
-     * several times its size in memory.
-     */
-    private static final int MAX_BYTES = 4 << 20;
-
-    /**
-     * The magic number that starts a {@code dcb} stream. It is followed by the dictionary's hash
-     * and the Brotli data (RFC 9842 §4).
-     */
-    private static final byte[] MAGIC = {(byte) 0xff, 'D', 'C', 'B'};
-
-    private static final int HEADER_BYTES = MAGIC.length + 32;
-    private static final int BUFFER_BYTES = 64 * 1024;
-    private static final int RAW = 0;
+    /** The number of earlier versions for which deltas are made before a browser asks for them. */
+    private static final int PREPARED_DELTAS = 3;
 
     private final ResponseStore store;
+    private final Variants variants;
+    private final Cluster cluster;
+    private final FinishedWork finished;
+    private final Versions versions = new Versions();
+    private volatile boolean isLoaded;
 
-    /** The known versions for each site and URL pattern, newest first. */
-    private final LruTable<List<Version>> versions = new LruTable<>(MAX_TABLE_BYTES);
-
-    private boolean isLoaded;
-
-    /** A cached version of a script or style sheet. */
-    private record Version(String key, long storedAtMillis) {}
-
-    Dictionaries(ResponseStore store) {
-        this.store = store;
+    Dictionaries(StoredObjects objects, Cluster cluster, FinishedWork finished) {
+        this.store = objects.store();
+        this.variants = objects.variants();
+        this.cluster = cluster;
+        this.finished = finished;
     }
 
-    /** A response body that has been compressed against a dictionary, in {@code dcb} format. */
-    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    record Delta(long dictionary, byte[] bytes) {}
+    /** Returns whether a dictionary may be among the stored versions of a file. */
+    boolean mayHave(String key, long dictionary) {
+        return !isLoaded || versions.of(key).stream().anyMatch(each -> mayBe(each, dictionary));
+    }
 
-    /**
-     * Compresses a response against each of its earlier versions, and records the response as the
-     * latest version.
-     *
-     * @param maxBytes the size above which a delta is omitted from the result
-     */
-    List<Delta> deltas(ObjectRef object, String key, ActivePurges activePurges, long maxBytes) {
-        String pattern = DictionaryRules.pattern(key);
-        if (pattern == null
-                || !DictionaryRules.isAdvertised(pattern, object.head().fields())
-                || object.bodyLength() > MAX_BYTES) {
-            return List.of();
+    private static boolean mayBe(Version version, long dictionary) {
+        return version.id() == dictionary || version.id() == DictionaryRules.NONE;
+    }
+
+    /** Records content as a file's latest version, and returns its deltas from the last ones. */
+    List<NewCopy> addVersion(Content content) {
+        ObjectRef object = content.object();
+        String key = object.cacheKey();
+        List<NewCopy> deltas = new ArrayList<>();
+        if (!DictionaryRules.isAdvertised(key, object.head().fields())) {
+            return deltas;
         }
         load();
-        List<Delta> deltas = new ArrayList<>();
-        for (Version version : add(pattern, new Version(key, object.storedAtMillis()))) {
-            try {
-                Delta delta = delta(object, version.key(), activePurges);
-                if (delta != null && delta.bytes().length <= maxBytes) {
+        String own = CacheKey.text(object.slabKey());
+        LongPredicate isNew = id -> deltas.stream().noneMatch(each -> each.dictionary() == id);
+        for (Version version : versions.of(key)) {
+            if (deltas.size() < PREPARED_DELTAS
+                    && !version.slabKey().equals(own)
+                    && isNew.test(version.id())) {
+                NewCopy delta = delta(content, version, isNew);
+                if (delta != null) {
                     deltas.add(delta);
                 }
-            } catch (IOException e) {
-                String other = UrlText.of(version.key());
-                LOG.warn(
-                        "cannot compress {} with {} as the dictionary; using regular compression",
-                        UrlText.of(key),
-                        other,
-                        e);
             }
         }
+        versions.add(new Version(own, object.storedAtMillis(), content.dictionaryId()));
         return deltas;
     }
 
-    /** Adds a version, and returns the other known versions, newest first. */
-    private List<Version> add(String pattern, Version added) {
-        String group = CacheKey.authority(added.key()) + pattern;
-        List<Version> known = Objects.requireNonNullElseGet(versions.get(group), ArrayList::new);
-        known.removeIf(version -> version.key().equals(added.key()));
-        List<Version> others = List.copyOf(known);
-        known.add(added);
-        known.sort(Comparator.comparingLong(Version::storedAtMillis).reversed());
-        if (known.size() > MAX_VERSIONS) {
-            known.removeLast();
+    /** Returns the delta from one dictionary, or null if no stored version is that dictionary. */
+    @Nullable NewCopy delta(Content content, long dictionary) {
+        load();
+        for (Version version : versions.of(content.object().cacheKey())) {
+            NewCopy delta =
+                    mayBe(version, dictionary)
+                            ? delta(content, version, id -> id == dictionary)
+                            : null;
+            if (delta != null) {
+                return delta;
+            }
         }
-        int bytes =
-                known.stream().mapToInt(each -> VERSION_BYTES + LruTable.bytesOf(each.key())).sum();
-        versions.put(group, known, bytes);
-        return others;
+        return null;
     }
 
     /**
-     * On the first call, scans the cache for versions that were stored before this process started.
+     * Scans the cache for versions that were stored before this process started. Two threads may
+     * both do so, which is harmless and keeps a visitor from waiting for a low-priority thread.
      */
     private void load() {
         if (!isLoaded) {
+            store.forEachKey((slabKey, storedAtMillis) ->
+                    versions.add(
+                            new Version(
+                                    CacheKey.text(slabKey), storedAtMillis, DictionaryRules.NONE)));
             isLoaded = true;
-            store.forEachKey((slabKey, storedAtMillis) -> {
-                String key = StoredKey.cacheKey(slabKey);
-                String pattern = StoredKey.isVariant(slabKey) ? null : DictionaryRules.pattern(key);
-                if (pattern != null) {
-                    add(pattern, new Version(key, storedAtMillis));
-                }
-            });
         }
     }
 
-    private @Nullable Delta delta(ObjectRef object, String version, ActivePurges activePurges)
-            throws IOException {
-        ObjectRef dictionary = store.acquire(CacheKey.bytes(version));
-        if (dictionary == null) {
-            return null;
-        }
-        try (dictionary;
-                Arena arena = Arena.ofConfined()) {
-            long length = dictionary.bodyLength();
-            if (dictionary.head().verdict(activePurges, version) != Verdict.CURRENT
-                    || length == 0
-                    || length > MAX_BYTES
-                    || !dictionary.verify()) {
+    /** Reads a version and updates the table. Returns null if it is unusable or not wanted. */
+    private @Nullable NewCopy delta(Content content, Version version, LongPredicate isWanted) {
+        try (ObjectRef object = store.acquire(CacheKey.bytes(version.slabKey()))) {
+            Content dictionary = object != null && isUsable(object) ? Content.of(object) : null;
+            if (dictionary == null) {
+                versions.remove(version);
                 return null;
             }
-            dictionary.recordUse();
-            ByteBuffer bytes = arena.allocate(length).asByteBuffer();
-            dictionary.copyBody(bytes::put);
-            return encode(object, bytes.flip());
-        }
-    }
-
-    /**
-     * Compresses a body against a dictionary. The result is verified by decoding it, because
-     * browsers do not retry after a decoding error.
-     *
-     * @param dictionary the dictionary's content, which must be in a direct buffer
-     */
-    private Delta encode(ObjectRef object, ByteBuffer dictionary) throws IOException {
-        MessageDigest digest = Sha256.newDigest();
-        digest.update(dictionary.duplicate());
-        byte[] hash = digest.digest();
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        output.writeBytes(MAGIC);
-        output.writeBytes(hash);
-        PreparedDictionary prepared = Encoder.prepareDictionary(dictionary.duplicate(), RAW);
-        try (BrotliOutputStream encoder =
-                new BrotliOutputStream(output, Encoders.PARAMETERS, BUFFER_BYTES)) {
-            encoder.attachDictionary(prepared);
-            object.copyBody(encoder::write);
-        } finally {
-            close(prepared);
-        }
-        byte[] bytes = output.toByteArray();
-        verify(bytes, dictionary.duplicate(), object);
-        return new Delta(DictionaryRules.id(hash), bytes);
-    }
-
-    /**
-     * Frees a prepared dictionary's memory. The type check is needed because {@link
-     * PreparedDictionary} does not declare a close method.
-     */
-    private static void close(PreparedDictionary prepared) throws IOException {
-        if (prepared instanceof AutoCloseable closeable) {
-            try {
-                closeable.close();
-            } catch (IOException | RuntimeException e) {
-                throw e;
-            } catch (Exception e) {
-                throw new IOException(e);
+            long id = dictionary.dictionaryId();
+            if (id != version.id()) {
+                versions.add(new Version(version.slabKey(), version.storedAtMillis(), id));
             }
+            if (!isWanted.test(id)) {
+                return null;
+            }
+            dictionary.object().recordUse();
+            return new NewCopy(ContentCoding.DICTIONARY, encode(content, dictionary), id);
         }
     }
 
-    private void verify(byte[] delta, ByteBuffer dictionary, ObjectRef object) throws IOException {
-        ByteArrayInputStream input =
-                new ByteArrayInputStream(delta, HEADER_BYTES, delta.length - HEADER_BYTES);
-        try (BrotliInputStream decoder = new BrotliInputStream(input, BUFFER_BYTES)) {
-            decoder.attachDictionary(dictionary);
-            object.copyBody((bytes, offset, length) -> {
-                byte[] decoded = decoder.readNBytes(length);
-                if (!Arrays.equals(decoded, 0, decoded.length, bytes, offset, offset + length)) {
-                    throw new IOException("the decoded body differs from the original");
-                }
-            });
-            if (decoder.read() >= 0) {
-                throw new IOException("the decoded body is longer than the original");
-            }
+    /** A response for one session is left out, because a delta could confirm a guess about it. */
+    private boolean isUsable(ObjectRef object) {
+        StoredHead head = object.head();
+        String key = object.cacheKey();
+        return DictionaryRules.isAdvertised(key, head.fields())
+                && !Tokens.has(head.fields(), "Vary", "Cookie")
+                && head.verdict(cluster.activePurges(), key) != Verdict.PURGED
+                && !variants.isPurging(key)
+                && object.verify();
+    }
+
+    private byte[] encode(Content content, Content dictionary) {
+        try {
+            return finished.get(
+                    content.name() + " from " + dictionary.name(),
+                    () -> DeltaEncoder.encode(content, dictionary));
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot compress {} with {} as the dictionary; using regular compression",
+                    UrlText.of(content.object().cacheKey()),
+                    UrlText.of(dictionary.object().cacheKey()),
+                    e);
+            return FinishedWork.NOTHING;
         }
     }
 }

@@ -3,10 +3,8 @@ package io.neurocache.edge.store.compression;
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import com.aayushatharva.brotli4j.encoder.Encoder;
-import io.neurocache.edge.http.rules.ContentCoding;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
@@ -19,27 +17,27 @@ import org.slf4j.LoggerFactory;
 final class Encoders {
     private static final Logger LOG = LoggerFactory.getLogger(Encoders.class);
 
-    /**
-     * The Brotli settings. At quality 5, Brotli is faster and compresses better than gzip at its
-     * default level.
-     */
-    static final Encoder.Parameters PARAMETERS = Encoder.Parameters.create(5);
+    /** At this quality, Brotli is faster and compresses better than gzip at its default level. */
+    static final int QUICK = 5;
+
+    /** This quality saves another 10 to 15 percent, and takes more than a second per megabyte. */
+    static final int BEST = 11;
 
     private static final int BUFFER_BYTES = 16 * 1024;
 
-    private static final List<ContentCoding> AVAILABLE = load();
+    private static final boolean HAS_BROTLI = load();
 
     private Encoders() {}
 
-    private static List<ContentCoding> load() {
+    private static boolean load() {
         if (Brotli4jLoader.isAvailable()) {
-            return List.of(ContentCoding.BROTLI, ContentCoding.GZIP);
+            return true;
         }
         LOG.warn(
                 "responses are compressed with gzip only, because the Brotli library cannot be"
                         + " loaded: {}",
                 String.valueOf(Brotli4jLoader.getUnavailabilityCause()));
-        return List.of(ContentCoding.GZIP);
+        return false;
     }
 
     /**
@@ -50,19 +48,18 @@ final class Encoders {
         return Objects.toString(Brotli4jLoader.getUnavailabilityCause(), "");
     }
 
-    /** Returns the supported content codings, in order of preference. */
-    static List<ContentCoding> available() {
-        return AVAILABLE;
+    static boolean hasBrotli() {
+        return HAS_BROTLI;
     }
 
-    /** Opens an encoder, which the caller must close. */
-    static OutputStream open(ContentCoding coding, OutputStream output) throws IOException {
-        return switch (coding) {
-            case BROTLI -> new BrotliOutputStream(output, PARAMETERS, BUFFER_BYTES);
-            case GZIP -> new JoinableGzip(output);
-            case DICTIONARY ->
-                    throw new IllegalArgumentException("the dcb coding requires a dictionary");
-        };
+    /** Opens a Brotli encoder, which the caller must close. */
+    static BrotliOutputStream brotli(OutputStream output, int quality) throws IOException {
+        return new BrotliOutputStream(output, Encoder.Parameters.create(quality), BUFFER_BYTES);
+    }
+
+    /** Opens a gzip encoder, which the caller must close. */
+    static OutputStream gzip(OutputStream output) throws IOException {
+        return new JoinableGzip(output);
     }
 
     /** A gzip encoder whose output ends as {@link GzipFormat} describes when it is closed. */
