@@ -95,12 +95,6 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     private Fields cookies = Fields.EMPTY;
 
     /**
-     * Whether the client does not get all of the handler's response, because a custom error page
-     * has replaced it or because the server has ended an event stream.
-     */
-    private boolean isReplaced;
-
-    /**
      * Whether the response is a live stream that the client can request again. A stream in response
      * to a POST request does not count, because it usually ends by itself and cannot be resumed.
      */
@@ -334,7 +328,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
         phase = Phase.STREAMING;
         firstByteNanos = System.nanoTime() - startNanos;
         status = (short) head.status();
-        isHtml = FieldBlockReader.isHtml(head.fields(), storedFields);
+        media = FieldBlockReader.mediaKind(head.fields(), storedFields);
         client.server().options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
         isEventStream = opensEventStream(head);

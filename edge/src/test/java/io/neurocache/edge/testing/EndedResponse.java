@@ -1,5 +1,7 @@
 package io.neurocache.edge.testing;
 
+import io.neurocache.edge.model.exchange.MediaKind;
+import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -56,7 +58,18 @@ public final class EndedResponse extends RequestRecord {
 
     /** Marks the response as a page. */
     public EndedResponse html() {
-        isHtml = true;
+        media = MediaKind.HTML;
+        return this;
+    }
+
+    /** Marks the response as a JPEG or PNG image. */
+    public EndedResponse image() {
+        media = MediaKind.JPEG_OR_PNG;
+        return this;
+    }
+
+    public EndedResponse saved(Saving by, long bytes) {
+        addSaving(by, bytes);
         return this;
     }
 

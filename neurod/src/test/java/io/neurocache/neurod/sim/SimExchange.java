@@ -1,5 +1,6 @@
 package io.neurocache.neurod.sim;
 
+import io.neurocache.edge.model.exchange.MediaKind;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.buffer.ByteBuf;
@@ -85,7 +86,8 @@ final class SimExchange implements Exchange {
 
         void started(ResponseHead head) {
             status = (short) head.status();
-            isHtml = "text/html".equals(head.fields().first("Content-Type"));
+            boolean isHtml = "text/html".equals(head.fields().first("Content-Type"));
+            media = isHtml ? MediaKind.HTML : MediaKind.OTHER;
         }
     }
 

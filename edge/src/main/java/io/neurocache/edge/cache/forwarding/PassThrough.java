@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.forwarding;
 
+import io.neurocache.edge.model.exchange.Saving;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Attribute;
@@ -515,11 +516,21 @@ public final class PassThrough implements OriginListener {
      */
     private boolean write(ByteBuf data) {
         if (decoding == null) {
-            return exchange.spendTurn(
-                    () -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
+            return exchange.spendTurn(() -> {
+                if (gzip == null) {
+                    exchange.writeBody(data);
+                } else {
+                    writeCompressed(data.readableBytes(), gzip.compress(data));
+                }
+            });
         }
         decoding.write(data);
         return !decoding.hasBacklog();
+    }
+
+    private void writeCompressed(int originalBytes, ByteBuf compressed) {
+        exchange.saved(Saving.COMPRESSION, originalBytes - compressed.readableBytes());
+        exchange.writeBody(compressed);
     }
 
     @Override
@@ -534,7 +545,7 @@ public final class PassThrough implements OriginListener {
         } else if (!ended) {
             ended = true;
             if (gzip != null) {
-                exchange.writeBody(gzip.end());
+                writeCompressed(0, gzip.end());
             }
             if (decoding == null) {
                 exchange.finish(trailers);

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.response;
 
+import io.neurocache.edge.model.exchange.Saving;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -278,6 +279,9 @@ final class BodySender implements Exchange.Listener {
         finished = true;
         if (decoding != null) {
             decoding.finish();
+        } else if (gzip != null) {
+            exchange.saved(Saving.COMPRESSION, gzip.savedBytes());
+            exchange.finish(trailers.get());
         } else if (after.isEmpty() || write(new BodyPart(after, 0, 0).beforeBytes())) {
             exchange.finish(trailers.get());
         }

@@ -247,6 +247,14 @@ public interface Exchange {
             long freshMillis, long lifetimeMillis, Supplier<SelectedVariant> variant) {}
 
     /**
+     * Adds to the bytes by which this response's body is smaller than the origin's. Call this
+     * method before the body ends. It counts only if a body is then sent completely.
+     *
+     * @param bytes the saving, which may be negative for a part of a body
+     */
+    default void saved(Saving by, long bytes) {}
+
+    /**
      * Records why the request could not be served from the cache. A later call overwrites the
      * reason.
      */

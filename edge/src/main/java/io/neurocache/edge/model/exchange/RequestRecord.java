@@ -30,7 +30,7 @@ public class RequestRecord {
     protected long firstByteNanos;
     protected int heldMicros;
     protected boolean isComplete;
-    protected boolean isHtml;
+    protected MediaKind media = MediaKind.OTHER;
     protected String abortCause = "";
     protected Outcome source = Outcome.LOCAL;
     protected @Nullable Missed missed;
@@ -40,6 +40,17 @@ public class RequestRecord {
     protected long freshMillis;
     protected long lifetimeMillis;
     protected Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
+
+    /**
+     * Whether the client does not get all of the handler's response, because a custom error page
+     * has replaced it or because the server has ended an event stream.
+     */
+    protected boolean isReplaced;
+
+    // Deltas and images are small. Only a body that is compressed on the fly can exceed an int.
+    private long savedByCompression;
+    private int savedByDelta;
+    private int savedByImage;
 
     /**
      * Why a request was not a hit. Both facts share one field, which keeps the exchange of a hit
@@ -104,12 +115,39 @@ public class RequestRecord {
 
     /** Returns whether the response has the media type {@code text/html}. */
     public final boolean isHtml() {
-        return isHtml;
+        return media == MediaKind.HTML;
+    }
+
+    /** Returns whether the response has the media type {@code image/jpeg} or {@code image/png}. */
+    public final boolean isJpegOrPng() {
+        return media == MediaKind.JPEG_OR_PNG;
     }
 
     /** Returns the number of body bytes passed to the transport. */
     public final long bodyBytes() {
         return bodyBytes;
+    }
+
+    /**
+     * Returns how many body bytes the client was spared in the given way. The result is 0 unless
+     * the handler's whole body was sent, and it is never negative.
+     */
+    public final long savedBytes(Saving by) {
+        long bytes =
+                switch (by) {
+                    case COMPRESSION -> savedByCompression;
+                    case DELTA -> savedByDelta;
+                    case IMAGE -> savedByImage;
+                };
+        return bytes > 0 && bodyBytes > 0 && isComplete && !isReplaced ? bytes : 0;
+    }
+
+    protected final void addSaving(Saving by, long bytes) {
+        switch (by) {
+            case COMPRESSION -> savedByCompression += bytes;
+            case DELTA -> savedByDelta += Math.toIntExact(bytes);
+            case IMAGE -> savedByImage += Math.toIntExact(bytes);
+        }
     }
 
     /**

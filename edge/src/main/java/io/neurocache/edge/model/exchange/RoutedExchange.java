@@ -65,6 +65,11 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     }
 
     @Override
+    public final void saved(Saving by, long bytes) {
+        addSaving(by, bytes);
+    }
+
+    @Override
     public final void missed(MissReason reason, Obstacle obstacle) {
         missed = new Missed(reason, obstacle);
     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.server.codec;
 
+import io.neurocache.edge.model.exchange.MediaKind;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.http.Fields;
 import java.nio.charset.StandardCharsets;
@@ -13,29 +14,48 @@ public final class FieldBlockReader {
 
     private static final String TYPE_LINE = "content-type: ";
     private static final String HTML = "text/html";
+    private static final String JPEG = "image/jpeg";
+    private static final String PNG = "image/png";
 
     private FieldBlockReader() {}
 
     /**
-     * Returns whether a response has the media type {@code text/html}. This method runs for every
-     * hit, so it does not allocate.
+     * Classifies a response by its media type. This method runs for every hit, so it does not
+     * allocate.
      *
      * @param fields the response's headers that are not in the block
      * @param block the remaining headers, which this method only reads
      */
-    public static boolean isHtml(Fields fields, ByteBuf block) {
+    public static MediaKind mediaKind(Fields fields, ByteBuf block) {
         String type = fields.first("Content-Type");
         if (type != null) {
-            return type.regionMatches(true, 0, HTML, 0, HTML.length());
+            return mediaKind(type);
         }
         int line = block.readerIndex();
         while (!hasAt(block, line, TYPE_LINE)) {
             line = block.indexOf(line, block.writerIndex(), (byte) '\n') + 1;
             if (line == 0) {
-                return false;
+                return MediaKind.OTHER;
             }
         }
-        return hasAt(block, line + TYPE_LINE.length(), HTML);
+        int value = line + TYPE_LINE.length();
+        if (hasAt(block, value, HTML)) {
+            return MediaKind.HTML;
+        }
+        boolean isImage = hasAt(block, value, JPEG) || hasAt(block, value, PNG);
+        return isImage ? MediaKind.JPEG_OR_PNG : MediaKind.OTHER;
+    }
+
+    private static MediaKind mediaKind(String type) {
+        if (startsWith(type, HTML)) {
+            return MediaKind.HTML;
+        }
+        boolean isImage = startsWith(type, JPEG) || startsWith(type, PNG);
+        return isImage ? MediaKind.JPEG_OR_PNG : MediaKind.OTHER;
+    }
+
+    private static boolean startsWith(String text, String prefix) {
+        return text.regionMatches(true, 0, prefix, 0, prefix.length());
     }
 
     private static boolean hasAt(ByteBuf block, int at, String lowerCase) {

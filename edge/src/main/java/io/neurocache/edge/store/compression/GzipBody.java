@@ -155,6 +155,11 @@ public final class GzipBody implements BodyReader {
         return bytes;
     }
 
+    /** Returns by how many bytes the complete stream is shorter than the uncompressed body. */
+    public long savedBytes() {
+        return sourcePosition - available;
+    }
+
     @Override
     public long available() {
         return available;

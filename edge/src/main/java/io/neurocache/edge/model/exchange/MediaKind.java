@@ -1,0 +1,8 @@
+package io.neurocache.edge.model.exchange;
+
+/** The media types that reports about traffic tell apart. */
+public enum MediaKind {
+    HTML,
+    JPEG_OR_PNG,
+    OTHER
+}
