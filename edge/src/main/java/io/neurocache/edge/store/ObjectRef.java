@@ -1,5 +1,6 @@
 package io.neurocache.edge.store;
 
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.slab.SlabWriter;
@@ -80,6 +81,17 @@ public final class ObjectRef implements Acquired, AutoCloseable {
     /** Returns the length of the stored body in bytes, without its compressed copies. */
     public long bodyLength() {
         return head.bodyLength(store.slab().bodyLength(handle()));
+    }
+
+    /** Returns the length of the smallest among the body and its copies other than deltas. */
+    public long smallestWholeLength() {
+        long smallest = bodyLength();
+        for (int i = 0; i < head.copyCount(); i++) {
+            if (head.dictionary(i) == DictionaryRules.NONE) {
+                smallest = Math.min(smallest, head.copyLength(i));
+            }
+        }
+        return smallest;
     }
 
     /**

@@ -209,11 +209,6 @@ public final class ResponseStore implements AutoCloseable {
         return adopt(slab.acquire(key));
     }
 
-    /** Like {@link #acquire}, but looks up the response by its {@linkplain ObjectRef#id ID}. */
-    public @Nullable ObjectRef acquireById(int id) {
-        return adopt(slab.acquireById(id));
-    }
-
     /**
      * Visits each object's slab key and the time when it was written, in milliseconds since the
      * Unix epoch. This method may block on disk I/O.

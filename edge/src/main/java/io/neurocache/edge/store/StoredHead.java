@@ -510,7 +510,7 @@ public final class StoredHead {
         return tagsEnd + (isPadded ? PADDING_BYTES : 0) + i * COPY_BYTES;
     }
 
-    private int copyLength(int i) {
+    int copyLength(int i) {
         return meta.get(INT, copyAt(meta, i) + 1);
     }
 

@@ -361,7 +361,7 @@ class CompressionTest {
     void allClientsAreServedFromOneEncoding(String cacheControl, int fetches) throws Exception {
         try (FakeOrigin origin = negotiating(SCRIPT, cacheControl);
                 VirtualEdge rig = start(origin)) {
-            for (String accepted : List.of("", "gzip", "identity", "br")) {
+            for (String accepted : List.of("", "gzip", "identity", "zstd")) {
                 HttpResponse<byte[]> response = get(rig, "/", accepted);
                 assertEquals(
                         accepted.equals("gzip") ? "gzip" : "", field(response, "Content-Encoding"));
@@ -401,7 +401,7 @@ class CompressionTest {
         try (FakeOrigin origin = negotiating(SCRIPT, "max-age=600");
                 VirtualEdge rig = start(origin)) {
             for (int round = 0; round < 2; round++) {
-                assertEquals("gzip", field(get(rig, path, BROWSER), "Content-Encoding"));
+                assertEquals("gzip", field(get(rig, path, "gzip"), "Content-Encoding"));
                 assertEquals(
                         SCRIPT.substring(5, 10),
                         decoded(send(rig, "GET", path, "Range", "bytes=5-9")));

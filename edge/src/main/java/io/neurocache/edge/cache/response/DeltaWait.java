@@ -80,7 +80,7 @@ final class DeltaWait implements Exchange.Listener {
      * DictionaryRules#NONE} if the selected response should be sent at once.
      */
     static long wantedDictionary(CacheRequest request, StoredHead selected, Compressor compressor) {
-        if (selected.coding() == ContentCoding.DICTIONARY) {
+        if (selected.coding() == ContentCoding.DICTIONARY || selected.isSliced()) {
             return DictionaryRules.NONE;
         }
         Fields fields = request.head().fields();
@@ -140,6 +140,7 @@ final class DeltaWait implements Exchange.Listener {
         } else if (end()) {
             ObjectRef object = Objects.requireNonNull(whole.body().stored());
             SelectedResponse response = SelectedResponse.ofDelta(object, dictionary, delta);
+            Savings.report(exchange, object, response);
             whole.release();
             if (exchange.hold(delta.length)) {
                 send.accept(response);

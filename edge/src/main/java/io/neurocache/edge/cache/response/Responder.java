@@ -319,6 +319,10 @@ public final class Responder {
                 compressed();
                 return;
             }
+            ObjectRef object = selected.body().stored();
+            if (object != null) {
+                Savings.report(exchange, object, selected);
+            }
             if (selected.length() >= 0 && !isDecoded && selected.head().status() != 204) {
                 fields.add("Content-Length", Long.toString(selected.length()));
             }

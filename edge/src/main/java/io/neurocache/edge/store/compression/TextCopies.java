@@ -93,7 +93,7 @@ final class TextCopies {
             return false;
         }
         byte[] best = brotli(content, slowWork, Encoders.BEST);
-        if (best.length == 0 || best.length >= smallestWhole(object)) {
+        if (best.length == 0 || best.length >= object.smallestWholeLength()) {
             return false;
         }
         List<NewCopy> copies = CopyWriter.copiesOf(object);
@@ -119,14 +119,7 @@ final class TextCopies {
 
     /** Returns whether a delta is enough of an improvement on what an object offers already. */
     static boolean isUseful(byte[] delta, ObjectRef object) {
-        return delta.length > 0 && delta.length <= smallestWhole(object) * MAX_DELTA_RATIO;
-    }
-
-    private static long smallestWhole(ObjectRef object) {
-        return object.head().copies().list().stream()
-                .filter(copy -> copy.coding() != ContentCoding.DICTIONARY)
-                .mapToLong(CompressedCopies.Copy::length)
-                .reduce(object.bodyLength(), Math::min);
+        return delta.length > 0 && delta.length <= object.smallestWholeLength() * MAX_DELTA_RATIO;
     }
 
     /** Returns the copies that are worth their space. The deltas must come last. */
