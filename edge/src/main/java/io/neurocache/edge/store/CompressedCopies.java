@@ -133,9 +133,13 @@ public record CompressedCopies(Stage stage, List<Copy> list, int checksum) {
                 && !needsOriginal(original, request);
     }
 
-    /** Returns whether a request may get a delta, by the same rules as for a stored copy. */
+    /** Returns whether a response gets copies, and a request may get a delta among them. */
     public static boolean allowsDelta(StoredHead selected, Fields request) {
-        return !needsOriginal(selected, request);
+        Stage stage = selected.stage();
+        return (stage == Stage.PENDING
+                        || stage == Stage.QUICK
+                        || (stage == Stage.DONE && selected.copyCount() > 0))
+                && !needsOriginal(selected, request);
     }
 
     private static boolean needsOriginal(StoredHead original, Fields request) {

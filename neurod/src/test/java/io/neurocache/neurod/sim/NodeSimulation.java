@@ -207,6 +207,12 @@ final class NodeSimulation implements Edges {
         live(seed, false, counts, NodeSimulation::withCompression, tracer);
     }
 
+    /** Runs a simulation in which the nodes make every kind of copy of the {@link Assets}. */
+    static void liveWithAssets(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        live(seed, false, counts, NodeSimulation::withAssets, tracer);
+    }
+
     /**
      * Runs a simulation in which the nodes copy pages from each other. Odd seeds include {@link
      * SiteVisitors}.
@@ -610,6 +616,9 @@ origins:
         if (hasCompression) {
             text = text.replace(" }", ", compress: on }");
         }
+        if (origin.hasAssets()) {
+            text = text.replace(" }", ", images: on }");
+        }
         if (hasChecks) {
             text = text.replace("192.0.2.1", "192.0.2.0/24") + "trusted-proxies: 192.0.2.1\n";
         }
@@ -692,6 +701,11 @@ origins:
     private NodeSimulation withGenericPreset() {
         visitors = new SiteVisitors(this, List.of(SiteVisitors.Settings.GENERIC));
         return this;
+    }
+
+    private NodeSimulation withAssets() {
+        origin.serveAssets();
+        return withCompression();
     }
 
     private NodeSimulation withCompression() {

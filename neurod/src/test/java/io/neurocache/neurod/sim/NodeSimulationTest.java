@@ -40,6 +40,20 @@ class NodeSimulationTest extends SimulationSeries {
     }
 
     @SeededTest
+    @Tag("long")
+    void purgesHoldForBrotliCopiesDeltasAndConvertedImages(Seeds seeds) {
+        Map<String, Long> counts = new TreeMap<>();
+        // These bits of a seed turn off NodePlan.hasFilms, whose limit on bodies is too low.
+        seeds.forEach(
+                TestSize.of(2, 6),
+                seed -> NodeSimulation.liveWithAssets(seed << 3, counts, tracer(seeds, seed)));
+        System.out.println(counts);
+        if (seeds.runsAllFixedSeeds()) {
+            assertThat(counts).containsKeys("assets as br", "assets as dcb", "assets as avif");
+        }
+    }
+
+    @SeededTest
     void purgesHoldOnAGenericSiteThatIsKeptWarm(Seeds seeds) {
         Map<String, Long> counts = new TreeMap<>();
         seeds.forEach(

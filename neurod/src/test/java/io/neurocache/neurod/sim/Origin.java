@@ -39,6 +39,7 @@ final class Origin {
     private final boolean hasFilms;
     private final boolean hasGuesses;
     private boolean hasGuestPages;
+    private boolean hasAssets;
     private int filmResponses;
     private boolean isDown;
     private int outages;
@@ -75,7 +76,23 @@ final class Origin {
 
     /** Returns the whole body of a version. Some are long enough to be compressed. */
     static String body(Key key, int version) {
+        if (key.isAsset()) {
+            return version + " " + key.path() + Assets.COMMON;
+        }
         return version + " " + (key.path() + " ").repeat(key.number() == 7 ? 400 : 2);
+    }
+
+    /** Turns the pages into {@link Assets}. */
+    void serveAssets() {
+        hasAssets = true;
+    }
+
+    boolean hasAssets() {
+        return hasAssets;
+    }
+
+    Key page(int number) {
+        return new Key(number, false, hasAssets);
     }
 
     /** Turns most pages into private HTML, which only the generic preset stores. */
@@ -95,7 +112,7 @@ final class Origin {
     }
 
     boolean isFilm(Key key) {
-        return hasFilms && !key.isUpload() && FILMS.contains(key.number());
+        return hasFilms && !key.isUpload() && !key.isAsset() && FILMS.contains(key.number());
     }
 
     /**
@@ -119,7 +136,7 @@ final class Origin {
     }
 
     boolean isHeld(RequestHead request) {
-        return request.target().equals(new Key(heldPage, false).path());
+        return request.target().equals(page(heldPage).path());
     }
 
     boolean isDown() {
@@ -172,6 +189,9 @@ final class Origin {
             return film(request, version, fields.add("Content-Type", "application/wasm"));
         }
         String body = body(key, version);
+        if (key.isAsset()) {
+            return Assets.respond(key, body, fields, request);
+        }
         fields.add("Content-Type", isGuestPage(key) ? "text/html" : "text/plain");
         if (key.number() % 3 != 2) {
             fields.add("Content-Length", String.valueOf(body.length()));

@@ -65,7 +65,7 @@ final class PurgeRule {
     Order begin(Purge purge, Origin origin) {
         Order order = new Order(purge);
         for (int page = 0; page < bans.size(); page++) {
-            if (coversPage(purge, new Key(page, false)) || isOfPassingTag(purge)) {
+            if (coversPage(purge, origin.page(page)) || isOfPassingTag(purge)) {
                 bans.get(page).add(new Ban(order, origin.publish(page)));
             }
         }

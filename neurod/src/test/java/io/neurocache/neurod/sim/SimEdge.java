@@ -204,6 +204,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         cluster,
                         new RaftCatalog(server, id),
                         observers());
+        core.convertImagesWith((_, png) -> Assets.convert(png));
         if (!simulation.isLarge()) {
             disk.opened();
         }

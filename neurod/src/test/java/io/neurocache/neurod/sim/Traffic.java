@@ -118,7 +118,7 @@ final class Traffic {
     }
 
     private Key anyPage() {
-        return new Key(random.nextInt(random.chance(400) ? HOT_PAGES : plan.pages()), false);
+        return simulation.origin().page(random.nextInt(random.chance(400) ? HOT_PAGES : plan.pages()));
     }
 
     private Key anyUpload() {
@@ -171,7 +171,7 @@ final class Traffic {
     /** Reads every page at a node, soon. */
     void readAll(int node) {
         for (int page = 0; page < plan.pages(); page++) {
-            readWithin(100, node, new Key(page, false));
+            readWithin(100, node, simulation.origin().page(page));
         }
     }
 
@@ -212,6 +212,10 @@ final class Traffic {
         } else if (isFilm) {
             fields = fields.toBuilder().add("Accept-Encoding", "gzip").build();
         }
+        String dictionary = key.isAsset() ? anyVersionLike(key) : "";
+        if (key.isAsset()) {
+            fields = fields.toBuilder().addAll(Assets.ofBrowser(key, dictionary)).build();
+        }
         SimExchange exchange =
                 send(
                         node,
@@ -228,7 +232,7 @@ final class Traffic {
                             } else if (head.status() == 200 && !key.isUpload()) {
                                 purges.served(
                                         new PurgeRule.Read(node, key, startNanos, causeIndex, head),
-                                        body);
+                                        textOf(key, head, body, dictionary));
                             } else if (head.status() == 200
                                     && body.equals(Origin.body(key, number(body)))) {
                                 puts.served(operation, number(body));
@@ -257,6 +261,26 @@ final class Traffic {
         if (exchange != null && !simulation.isCalm() && random.chance(30)) {
             world.after(
                     random.between(1, 1_000 * plan.originMillis()) * World.MICRO, exchange::leave);
+        }
+    }
+
+    /** Returns the current text of an asset whose URL has the same pattern as the given one. */
+    private String anyVersionLike(Key key) {
+        Key other = simulation.origin().page(key.number() % 2 + 2 * random.nextInt(plan.pages() / 2));
+        return Origin.body(other, simulation.origin().version(other));
+    }
+
+    /** Returns the origin's text for a page, or for any copy of an asset. */
+    private String textOf(Key key, ResponseHead head, String body, String dictionary) {
+        if (!key.isAsset()) {
+            return body;
+        }
+        simulation.count("assets as " + Assets.coding(head));
+        try {
+            return Assets.decode(key, head, body, dictionary);
+        } catch (IOException damaged) {
+            world.violated("IntactBodies", "a copy of " + key + " cannot be decoded: " + damaged);
+            return body;
         }
     }
 

@@ -90,7 +90,7 @@ final class DeltaWait implements Exchange.Listener {
                         && request.storePolicy().compresses()
                         && !Conditional.isConditional(fields)
                         && CompressionRules.allowsTransform(fields)
-                        && DictionaryRules.isAdvertised(request.key(), selected.fields())
+                        && DictionaryRules.getsDeltas(request.key(), selected.response())
                         && CompressedCopies.allowsDelta(selected, fields)
                         && compressor.mayMakeDelta(request.key(), offered)
                 ? offered

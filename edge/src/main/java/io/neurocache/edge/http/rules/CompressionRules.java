@@ -246,10 +246,16 @@ public final class CompressionRules {
      * @param dictionary the ID of the compression dictionary, or {@link DictionaryRules#NONE}
      */
     public static Fields ofCopy(Fields original, ContentCoding coding, long dictionary) {
-        Fields.Builder fields = 
+        Fields varying =
+                switch (coding) {
+                    case BROTLI, GZIP -> original;
+                    case DICTIONARY -> withVary(original, AVAILABLE_DICTIONARY);
+                    case AVIF -> ofImage(original);
+                };
+        Fields.Builder fields =
                 coding == ContentCoding.AVIF
-                        ? withoutByteFields(ofImage(original)).set("Content-Type", ImageRules.AVIF)
-                        : withoutByteFields(original).set("Content-Encoding", coding.token());
+                        ? withoutByteFields(varying).set("Content-Type", ImageRules.AVIF)
+                        : withoutByteFields(varying).set("Content-Encoding", coding.token());
         String tag = original.first("ETag");
         return (tag == null ? fields : fields.set("ETag", tagOfCopy(tag, coding, dictionary)))
                 .build();

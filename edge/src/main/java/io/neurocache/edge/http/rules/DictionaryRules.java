@@ -44,7 +44,10 @@ public final class DictionaryRules {
     private static final Pattern WITH_QUERY = Pattern.compile(".+\\.(?:js|mjs|css|wasm)");
 
     private static final Pattern SCRIPT_OR_STYLE = Pattern.compile("\\.(?:js|mjs|css)$");
-    private static final Pattern NAME_PART = Pattern.compile("[A-Za-z0-9]{8,}+");
+
+    /** An underscore separates parts, except in a hash like Vite's {@code index-_5aZhNPC.css}. */
+    private static final Pattern NAME_PART =
+            Pattern.compile("(?<=-)(?=\\w{8}\\.)(?=\\w*[A-Z])(?=\\w*[a-z])\\w{8}|[A-Za-z0-9]{8,}+");
 
     private DictionaryRules() {}
 
@@ -123,6 +126,18 @@ public final class DictionaryRules {
         String value = fields.first(USE_AS_DICTIONARY);
         String pattern = value == null ? null : pattern(key);
         return pattern != null && match(pattern).equals(value);
+    }
+
+    /**
+     * Returns whether the node may send a response as a delta. The response does not have to be a
+     * dictionary itself, but its origin must not manage dictionaries on its own.
+     */
+    public static boolean getsDeltas(String key, ResponseHead head) {
+        Fields fields = head.fields();
+        return head.status() == 200
+                && (fields.contains(USE_AS_DICTIONARY)
+                        ? isAdvertised(key, fields)
+                        : pattern(key) != null);
     }
 
     private static String match(String pattern) {

@@ -58,12 +58,12 @@ final class Dictionaries {
         return version.id() == dictionary || version.id() == DictionaryRules.NONE;
     }
 
-    /** Records content as a file's latest version, and returns its deltas from the last ones. */
+    /** Returns the deltas from a file's last versions, and records the content as the latest. */
     List<NewCopy> addVersion(Content content) {
         ObjectRef object = content.object();
         String key = object.cacheKey();
         List<NewCopy> deltas = new ArrayList<>();
-        if (!DictionaryRules.isAdvertised(key, object.head().fields())) {
+        if (!DictionaryRules.getsDeltas(key, object.head().response())) {
             return deltas;
         }
         load();
@@ -79,7 +79,9 @@ final class Dictionaries {
                 }
             }
         }
-        versions.add(new Version(own, object.storedAtMillis(), content.dictionaryId()));
+        if (DictionaryRules.isAdvertised(key, object.head().fields())) {
+            versions.add(new Version(own, object.storedAtMillis(), content.dictionaryId()));
+        }
         return deltas;
     }
 

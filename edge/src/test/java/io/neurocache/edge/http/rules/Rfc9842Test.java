@@ -32,6 +32,7 @@ class Rfc9842Test {
         "/assets/index-C-x_9aBc.css, /assets/index-*.css",
         "/static/js/main.8e0d62a0.chunk.js, /static/js/main.*.chunk.js",
         "/_next/static/chunks/4bd1b696-18f1a0e2c5d4b3a2.js, /_next/static/chunks/4bd1b696-*.js",
+        "/_next/static/chunks/main-app-1a2b3c4d5e6f7a8b.js, /_next/static/chunks/main-app-*.js",
         "/chunk-ABCDEFGH.mjs, /chunk-*.mjs",
         "/s/base.27e20196a850.min.css, /s/base.*.min.css",
         "/app-0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef.wasm, /app-*.wasm",
@@ -58,6 +59,27 @@ class Rfc9842Test {
             })
     void unversionedNamesHaveNoPattern(String key) {
         assertNull(DictionaryRules.pattern(key));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/assets/index-B4x9QmZk.js, true",
+        "/assets/index-_5aZhNPC.css, true",
+        "/main-app-1a2b3c4d5e6f7a8b.js, true",
+        "/css/1a2b3c4d5e6f7a8b.css, true",
+        "/main.8e0d62a0.chunk.mjs, true",
+        "/app.8e0d62a.js, false",
+        "/post-14952.css, false",
+        "/report-20260114.js, false",
+        "/report_20260114.js, false",
+        "/page-step_123.js, false",
+        "/use-DarkMode.js, false",
+        "/8e0d62a0/app.js, false",
+        "/index-B4x9QmZk.html, false",
+        "/index-B4x9QmZk.js.map, false",
+    })
+    void aHashMixesEightLettersAndDigits(String path, boolean hasHash) {
+        assertEquals(hasHash, DictionaryRules.hasHash(path));
     }
 
     private static long offered(String... changes) {
