@@ -1,5 +1,7 @@
 package io.neurocache.neurod.sim;
 
+import io.neurocache.edge.testing.TestCopies;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.sim.QuietLogs;
@@ -34,6 +36,7 @@ class PeerCopiesSimulationTest {
     private static final String HOST = "blog.example.com";
     private static final String BODY = "0123456789";
     private static final String REJECTED_RANGE = "bytes=9999999999-";
+    private static final String SCRIPT_PATH = "/app.js?v=";
     private static final int ENTRY = 1;
     private static final int OWNER = 4;
 
@@ -85,6 +88,44 @@ class PeerCopiesSimulationTest {
                     cluster.runFor(3);
                     assertThat(get(path)).endsWith("; stored; detail=fill-4");
                 });
+    }
+
+    @SeededTest
+    void theFirstReturningVisitorGetsADeltaFromANodeThatOwnsNeitherVersion(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    String old = newPath(SCRIPT_PATH);
+                    send(ENTRY, request("GET", old, "Accept-Encoding", "gzip"));
+                    cluster.runFor(1);
+
+                    String next = newPath(SCRIPT_PATH);
+                    Fields browser = Assets.ofBrowser(new Key(0, false), script(old));
+                    String delta =
+                            send(ENTRY, request("GET", next).withFields(browser)).getFirst().body();
+                    assertThat(assertDoesNotThrow(() -> TestCopies.decode("dcb", delta, script(old))))
+                            .isEqualTo(script(next));
+
+                    // The owner's Vary header does not split the copy by dictionary.
+                    Reply other = send(ENTRY, request("GET", next)).getFirst();
+                    assertThat(other.cacheStatus()).contains("; hit");
+                });
+    }
+
+    private static String script(String path) {
+        return path + TestCopies.script(1, 100_000);
+    }
+
+    private static Origin.Response respondWithScript(RequestHead request) {
+        String body = TestCopies.gzip(script(request.target()));
+        Fields fields =
+                Fields.builder()
+                        .add("Cache-Control", "max-age=86400")
+                        .add("Content-Type", "text/javascript")
+                        .add("Content-Encoding", "gzip")
+                        .add("Content-Length", String.valueOf(body.length()))
+                        .build();
+        return new Origin.Response(new ResponseHead(200, fields), body);
     }
 
     @SeededTest
@@ -317,6 +358,9 @@ class PeerCopiesSimulationTest {
         if (request.target().startsWith("/film")) {
             return respondWithFilm(request);
         }
+        if (request.target().startsWith(SCRIPT_PATH)) {
+            return respondWithScript(request);
+        }
         if (echoesCookies) {
             return respondWithEcho(request);
         }
@@ -339,11 +383,15 @@ class PeerCopiesSimulationTest {
 
     /** Returns the path of a page that {@link #OWNER} owns and that has not been requested. */
     private String newPath() {
+        return newPath("/page");
+    }
+
+    private String newPath(String prefix) {
         PeerSet peers = Objects.requireNonNull(nodes.edge(ENTRY)).peers();
         do {
             lastPage++;
-        } while (peers.ahead(url("/page" + lastPage), _ -> true).isEmpty());
-        return "/page" + lastPage;
+        } while (peers.ahead(url(prefix + lastPage), _ -> true).isEmpty());
+        return prefix + lastPage;
     }
 
     /** Requests a page from {@link #ENTRY} and returns its {@code Cache-Status}. */
