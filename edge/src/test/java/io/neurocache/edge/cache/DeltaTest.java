@@ -200,6 +200,20 @@ class DeltaTest {
     }
 
     @Test
+    void aLargeDeltaShrinksWhenItsFileIsRequestedAgain() throws IOException {
+        deploy(/* isGzip= */ true);
+        String changed = OLD + TestCopies.script(2, 35_000);
+        site.putScript(NEW_PATH, changed, /* isGzip= */ true);
+        site.get(NEW_PATH, BROWSER);
+
+        Got quick = site.get(NEW_PATH, having(OLD));
+        Got best = site.get(NEW_PATH, having(OLD));
+        assertThat(List.of(quick, best)).map(Got::coding).containsOnly("dcb");
+        assertThat(best.body().length()).isLessThan(quick.body().length());
+        assertThat(best.decoded(OLD)).isEqualTo(changed);
+    }
+
+    @Test
     void theFirstVisitorAfterARestartGetsTheDelta() throws IOException {
         deploy(/* isGzip= */ true);
         site.restart();

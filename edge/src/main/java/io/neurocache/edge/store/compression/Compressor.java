@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 public final class Compressor implements AutoCloseable {
     private static final int MAX_QUICK_RESULT_BYTES = 4 << 20;
 
-    /** Slow work has a memory of its own, so that a stream of pages cannot displace its results. */
+    /** Slow work and deltas have a memory of their own, which a stream of pages cannot displace. */
     private static final int MAX_SLOW_RESULT_BYTES = 8 << 20;
 
     private final CopyWriter writer;
@@ -56,8 +56,8 @@ public final class Compressor implements AutoCloseable {
         var budget = new WorkBudget(context.clock()::nanoTime);
         var quickWork = new FinishedWork(MAX_QUICK_RESULT_BYTES);
         var slowWork = new FinishedWork(MAX_SLOW_RESULT_BYTES);
-        var dictionaries = new Dictionaries(objects, context.cluster(), quickWork);
         writer = new CopyWriter(context, objects);
+        var dictionaries = new Dictionaries(objects, context.cluster(), writer, slowWork);
         texts = new TextCopies(writer, dictionaries, quickWork, slowWork, context.counters());
         images = new ImageCopies(writer, slowWork, budget, context.clock());
         deltas =

@@ -48,7 +48,7 @@ final class CopyWriter {
      *
      * @param dictionary the ID of the compression dictionary, or {@link DictionaryRules#NONE}
      */
-    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Comparing the arrays by identity is enough.
     record NewCopy(ContentCoding coding, byte[] bytes, long dictionary) {
         NewCopy(ContentCoding coding, byte[] bytes) {
             this(coding, bytes, DictionaryRules.NONE);
@@ -185,15 +185,18 @@ final class CopyWriter {
                         object, writer, meta, object.cacheKey(), cluster.activePurges());
     }
 
-    /**
-     * Lets long work end early when the node shuts down.
-     *
-     * @throws IOException if this writer has been closed
-     */
-    void checkOpen() throws IOException {
-        if (isClosed) {
-            throw new IOException("the slab is about to be closed");
-        }
+    /** Returns a sink that fails once this writer is closed, so that long work ends at shutdown. */
+    ResponseStore.ByteSink whileOpen(OutputStream encoder) {
+        return (bytes, offset, length) -> {
+            if (isClosed) {
+                throw new IOException("the slab is about to be closed");
+            }
+            encoder.write(bytes, offset, length);
+        };
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     /** Makes running and later changes fail. */
@@ -220,11 +223,10 @@ final class CopyWriter {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            checkOpen();
             failed =
-                    failed || writer.write(ByteBuffer.wrap(bytes, offset, length)) != WriteResult.OK;
+                    failed || isClosed || writer.write(ByteBuffer.wrap(bytes, offset, length)) != WriteResult.OK;
             if (failed) {
-                throw new IOException("the slab is full");
+                throw new IOException("the slab is full or is about to be closed");
             }
         }
     }

@@ -26,9 +26,9 @@ final class DeltaEncoder {
      * Returns the delta. It is verified by decoding it, because browsers do not retry after a
      * decoding error.
      *
-     * @throws IOException if the encoder fails or its result is wrong
+     * @throws IOException if the encoder fails, its result is wrong or the writer has been closed
      */
-    static byte[] encode(Content content, Content dictionary) throws IOException {
+    static byte[] encode(Content content, Content dictionary, int quality, CopyWriter writer) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             ByteBuffer known = arena.allocate(dictionary.length()).asByteBuffer();
             dictionary.copyTo(known::put);
@@ -37,9 +37,9 @@ final class DeltaEncoder {
             output.writeBytes(MAGIC);
             output.writeBytes(dictionary.hash());
             PreparedDictionary prepared = Encoder.prepareDictionary(known.duplicate(), RAW);
-            try (BrotliOutputStream encoder = Encoders.brotli(output, Encoders.QUICK)) {
+            try (BrotliOutputStream encoder = Encoders.brotli(output, quality)) {
                 encoder.attachDictionary(prepared);
-                content.copyTo(encoder::write);
+                content.copyTo(writer.whileOpen(encoder));
             } finally {
                 close(prepared);
             }

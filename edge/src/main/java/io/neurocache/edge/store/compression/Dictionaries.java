@@ -38,14 +38,16 @@ final class Dictionaries {
     private final ResponseStore store;
     private final Variants variants;
     private final Cluster cluster;
+    private final CopyWriter writer;
     private final FinishedWork finished;
     private final Versions versions = new Versions();
     private volatile boolean isLoaded;
 
-    Dictionaries(StoredObjects objects, Cluster cluster, FinishedWork finished) {
+    Dictionaries(StoredObjects objects, Cluster cluster, CopyWriter writer, FinishedWork finished) {
         this.store = objects.store();
         this.variants = objects.variants();
         this.cluster = cluster;
+        this.writer = writer;
         this.finished = finished;
     }
 
@@ -73,7 +75,7 @@ final class Dictionaries {
             if (deltas.size() < PREPARED_DELTAS
                     && !version.slabKey().equals(own)
                     && isNew.test(version.id())) {
-                NewCopy delta = delta(content, version, isNew);
+                NewCopy delta = delta(content, version, isNew, Encoders.QUICK);
                 if (delta != null) {
                     deltas.add(delta);
                 }
@@ -86,12 +88,12 @@ final class Dictionaries {
     }
 
     /** Returns the delta from one dictionary, or null if no stored version is that dictionary. */
-    @Nullable NewCopy delta(Content content, long dictionary) {
+    @Nullable NewCopy delta(Content content, long dictionary, int quality) {
         load();
         for (Version version : versions.of(content.object().cacheKey())) {
             NewCopy delta =
                     mayBe(version, dictionary)
-                            ? delta(content, version, id -> id == dictionary)
+                            ? delta(content, version, id -> id == dictionary, quality)
                             : null;
             if (delta != null) {
                 return delta;
@@ -115,7 +117,7 @@ final class Dictionaries {
     }
 
     /** Reads a version and updates the table. Returns null if it is unusable or not wanted. */
-    private @Nullable NewCopy delta(Content content, Version version, LongPredicate isWanted) {
+    private @Nullable NewCopy delta(Content content, Version version, LongPredicate isWanted, int quality) {
         try (ObjectRef object = store.acquire(CacheKey.bytes(version.slabKey()))) {
             Content dictionary = object != null && isUsable(object) ? Content.of(object) : null;
             if (dictionary == null) {
@@ -130,7 +132,7 @@ final class Dictionaries {
                 return null;
             }
             dictionary.object().recordUse();
-            return new NewCopy(ContentCoding.DICTIONARY, encode(content, dictionary), id);
+            return new NewCopy(ContentCoding.DICTIONARY, encode(content, dictionary, quality), id);
         }
     }
 
@@ -145,17 +147,19 @@ final class Dictionaries {
                 && object.verify();
     }
 
-    private byte[] encode(Content content, Content dictionary) {
+    private byte[] encode(Content content, Content dictionary, int quality) {
         try {
             return finished.get(
-                    content.name() + " from " + dictionary.name(),
-                    () -> DeltaEncoder.encode(content, dictionary));
+                    content.name() + " from " + dictionary.name() + " at " + quality,
+                    () -> DeltaEncoder.encode(content, dictionary, quality, writer));
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot compress {} with {} as the dictionary; using regular compression",
-                    UrlText.of(content.object().cacheKey()),
-                    UrlText.of(dictionary.object().cacheKey()),
-                    e);
+            if (!writer.isClosed()) {
+                LOG.warn(
+                        "cannot compress {} with {} as the dictionary; using regular compression",
+                        UrlText.of(content.object().cacheKey()),
+                        UrlText.of(dictionary.object().cacheKey()),
+                        e);
+            }
             return FinishedWork.NOTHING;
         }
     }

@@ -23,6 +23,9 @@ final class TextCopies {
     /** The highest ratio of a delta's size to that of the whole file at which it is still used. */
     private static final double MAX_DELTA_RATIO = 0.8;
 
+    /** A smaller delta cannot shrink by enough packets to justify the slow work. */
+    private static final int MIN_IMPROVED_DELTA_BYTES = 8 << 10;
+
     private final CopyWriter writer;
     private final Dictionaries dictionaries;
     private final FinishedWork quickWork;
@@ -86,7 +89,7 @@ final class TextCopies {
         return isWritten;
     }
 
-    /** Replaces the quick Brotli copy with the smallest possible one. */
+    /** Replaces the quick Brotli copy and the latest delta with the smallest possible ones. */
     boolean addBest(ObjectRef object) throws IOException {
         Content content = Encoders.hasBrotli() ? Content.of(object) : null;
         if (content == null) {
@@ -99,7 +102,23 @@ final class TextCopies {
         List<NewCopy> copies = CopyWriter.copiesOf(object);
         copies.removeIf(copy -> copy.coding() == ContentCoding.BROTLI);
         copies.addFirst(new NewCopy(ContentCoding.BROTLI, best));
+        improveLatestDelta(content, copies);
         return writer.write(object, Stage.DONE, useful(object, copies));
+    }
+
+    /** Most returning browsers have the previous version, whose delta is the first. */
+    private void improveLatestDelta(Content content, List<NewCopy> copies) {
+        NewCopy quick =
+                copies.stream()
+                        .filter(copy -> copy.coding() == ContentCoding.DICTIONARY)
+                        .findFirst()
+                        .orElse(null);
+        if (quick != null && quick.bytes().length >= MIN_IMPROVED_DELTA_BYTES) {
+            NewCopy best = dictionaries.delta(content, quick.dictionary(), Encoders.BEST_FOR_DELTAS);
+            if (best != null && best.bytes().length > 0 && best.bytes().length < quick.bytes().length) {
+                copies.set(copies.indexOf(quick), best);
+            }
+        }
     }
 
     /**
@@ -159,10 +178,7 @@ final class TextCopies {
     private byte[] encode(Content content, OutputStream encoder, ByteArrayOutputStream output)
             throws IOException {
         try (encoder) {
-            content.copyTo((bytes, offset, length) -> {
-                writer.checkOpen();
-                encoder.write(bytes, offset, length);
-            });
+            content.copyTo(writer.whileOpen(encoder));
         }
         return output.size() > content.length() * CopyWriter.MAX_RATIO
                 ? FinishedWork.NOTHING
