@@ -39,7 +39,8 @@ class BrotliCopiesTest {
     }
 
     private static int brotliLength(int quality) throws IOException {
-        return Encoder.compress(TestCopies.bytes(SCRIPT), Encoder.Parameters.create(quality)).length;
+        return Encoder.compress(TestCopies.bytes(SCRIPT), Encoder.Parameters.create(quality))
+                .length;
     }
 
     private int length(String path) throws IOException {
@@ -76,7 +77,9 @@ class BrotliCopiesTest {
 
         assertThat(site.get("/a.js", with(BROWSER, "Range", "bytes=5-9")).body())
                 .isEqualTo(GZIP.substring(5, 10));
-        assertThat(site.get("/a.js", with(BROWSER, site.rig.expectPeer(route).split(": ", 2))).body())
+        assertThat(
+                        site.get("/a.js", with(BROWSER, site.rig.expectPeer(route).split(": ", 2)))
+                                .body())
                 .isEqualTo(GZIP);
     }
 

@@ -7,13 +7,13 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.LruPolicy;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TestCopies;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
@@ -132,7 +132,11 @@ final class CopySite implements AutoCloseable {
                 isChunked ? "Transfer-Encoding: chunked" : "Content-Length: " + body.length();
         int half = body.length() / 2;
         with.send(
-                "HTTP/1.1 200 OK\r\n" + headers + framing + "\r\n\r\n" + framed(body.substring(0, half)));
+                "HTTP/1.1 200 OK\r\n"
+                        + headers
+                        + framing
+                        + "\r\n\r\n"
+                        + framed(body.substring(0, half)));
         if (pause.isPositive()) {
             with.pause(pause);
         }

@@ -188,6 +188,7 @@ class ImageCopiesTest {
         result = () -> converted(AVIF, Duration.ZERO);
         site.rig.pass(Duration.ofSeconds(21));
         assertThat(site.get("/b.png", IMAGE).body()).isEqualTo(AVIF);
-        assertThat(site.get("/a.js", CopySite.BROWSER).body()).hasSizeLessThan(quick.body().length());
+        assertThat(site.get("/a.js", CopySite.BROWSER).body())
+                .hasSizeLessThan(quick.body().length());
     }
 }

@@ -43,7 +43,9 @@ public final class TestCopies {
         var random = new Random(seed);
         var text = new StringBuilder();
         while (text.length() < length) {
-            text.append("function f%x(e){return e.n%d}\n".formatted(random.nextInt(), random.nextInt(999_999)));
+            text.append(
+                    "function f%x(e){return e.n%d}\n"
+                            .formatted(random.nextInt(), random.nextInt(999_999)));
         }
         return text.toString();
     }
