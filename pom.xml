@@ -55,6 +55,7 @@
     <commons-codec.version>1.23.0</commons-codec.version>
     <spring-security.version>7.2.1</spring-security.version>
     <dnsjava.version>3.7.1</dnsjava.version>
+    <vips-ffm.version>1.9.8</vips-ffm.version>
     <fastcsv.version>4.4.1</fastcsv.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jackson.version>3.3.1</jackson.version>
@@ -319,6 +320,11 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>app.photofox.vips-ffm</groupId>
+        <artifactId>vips-ffm-core</artifactId>
+        <version>${vips-ffm.version}</version>
       </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>

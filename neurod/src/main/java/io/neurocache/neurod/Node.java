@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.images.ConverterSupervisor;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
@@ -111,6 +112,7 @@ final class Node implements AutoCloseable {
      */
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
+    private final ConverterSupervisor images = new ConverterSupervisor();
     private final Closers parts = new Closers();
 
     // Only the watchdog's file thread uses these fields.
@@ -159,6 +161,8 @@ final class Node implements AutoCloseable {
                             prediction,
                             monitoring,
                             administration);
+            edge.convertImagesWith(node.images);
+            open.add("image converter", node.images::close);
             Origins origins = node.applications.applyTo(settings.origins());
             node.listen(origins, certificates.own(), open);
             node.writeLocalAccessFiles();
@@ -297,6 +301,7 @@ final class Node implements AutoCloseable {
                         "writes to the cache are taking several seconds"));
         monitor.watch(Fallback.NO_QUIC, HttpServer::quicFailure);
         monitor.watch(Fallback.NO_BROTLI, edge::brotliFailure);
+        monitor.watch(Fallback.NO_IMAGES, () -> images.problem(edge.routes()));
         monitor.watch(Fallback.NO_MODELS, models::problem);
         monitor.watch(
                 Fallback.NO_PREDICTION,

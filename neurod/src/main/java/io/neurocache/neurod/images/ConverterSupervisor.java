@@ -1,5 +1,7 @@
 package io.neurocache.neurod.images;
 
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.ImageConverter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -135,9 +137,17 @@ public final class ConverterSupervisor implements ImageConverter, AutoCloseable 
         return new Result.Unavailable(used);
     }
 
-    /** Returns why the last process could not start, or an empty string. */
-    public String problem() {
-        return problem;
+    /**
+     * Returns why the last process could not start. The result is empty if it could, or if the
+     * routes no longer convert any images.
+     */
+    public String problem(Routes routes) {
+        String cause = problem;
+        return cause.isEmpty() || convertsImages(routes) ? cause : "";
+    }
+
+    private static boolean convertsImages(Routes routes) {
+        return routes.rules().stream().anyMatch(rule -> rule.get(RouteKey.IMAGES, false));
     }
 
     /** Ends the process and any running conversion, without waiting for them. */

@@ -26,6 +26,11 @@ public enum Fallback {
             "Check the load on the cache disks, or use faster disks."),
     NO_QUIC(Kind.LIBRARY_MISSING, "cannot use HTTP/3 with visitors or peers", Hints.LIBRARY),
     NO_BROTLI(Kind.LIBRARY_MISSING, "is compressing with gzip only", Hints.LIBRARY),
+    NO_IMAGES(
+            Kind.LIBRARY_MISSING,
+            "is serving images without converting them",
+            "Remove the cause, or set \"images: off\". No restart is needed, because the node"
+                    + " tries again when an image is requested a minute later."),
     NO_MODELS(
             Kind.MODELS_FAILED,
             "cannot use the selected prediction model",
