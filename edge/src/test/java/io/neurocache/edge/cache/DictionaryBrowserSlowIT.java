@@ -1,7 +1,10 @@
 package io.neurocache.edge.cache;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.neurocache.base.Sha256;
+import java.util.Base64;
+import io.neurocache.edge.testing.Browser;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
@@ -13,19 +16,15 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TestCertificates;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,16 +43,17 @@ class DictionaryBrowserSlowIT {
     private EdgeRig rig;
 
     /**
-     * Returns a page that loads two scripts in turn and reports how many bytes that took.
+     * Returns a page that loads two scripts in turn and reports how many bytes that took. The browser checks the integrity of the second.
      *
      * @param probe another URL for which the browser offers the first script as a dictionary
      */
     private static String page(String before, String after, String probe) {
+        byte[] hash = Sha256.of(DictionaryIT.bundle(2).getBytes(UTF_8));
         return """
         <!doctype html><title>test</title><script type="module">
-        const load = src => new Promise((resolve, reject) => {
+        const load = (src, integrity = "") => new Promise((resolve, reject) => {
           const script = document.createElement("script");
-          Object.assign(script, { src, onload: resolve, onerror: reject });
+          Object.assign(script, { src, integrity, onload: resolve, onerror: reject });
           document.head.append(script);
         });
         const bytes = src =>
@@ -67,14 +67,14 @@ class DictionaryBrowserSlowIT {
           while (!isOffered) {
             isOffered = await (await fetch("%s", { method: "POST" })).json();
           }
-          await load("%s");
+          await load("%s", "sha256-%s");
           fetch(`/result/${before}/${bundleVersion}/${bytes("%s")}/${bytes("%s")}`);
         } catch (error) {
           fetch("/result/failed");
         }
         </script>
         """
-                .formatted(before, probe, after, before, after);
+                .formatted(before, probe, after, Base64.getEncoder().encodeToString(hash), before, after);
     }
 
     private static String responseTo(Conversation.Request request) {
@@ -123,38 +123,18 @@ class DictionaryBrowserSlowIT {
 
     @ParameterizedTest
     @CsvSource({
-        "/, " + OLD + ", " + NEW,
-        "/query, " + OLD_BY_QUERY + ", " + NEW_BY_QUERY,
+        "CHROMIUM, /, " + OLD + ", " + NEW,
+        "CHROMIUM, /query, " + OLD_BY_QUERY + ", " + NEW_BY_QUERY,
+        "FIREFOX, /, " + OLD + ", " + NEW,
     })
-    void chromiumLoadsARedeployedBundleInThreeKilobytes(String page, String before, String after)
-            throws Exception {
-        Path browser = browser();
-        assumeTrue(browser != null, "no Chromium");
+    void browserLoadsARedeployedBundleInThreeKilobytes(
+            Browser browser, String page, String before, String after) throws Exception {
         deploy(before, 1);
         deploy(after, 2);
-        Process process =
-                new ProcessBuilder(
-                                String.valueOf(browser),
-                                "--headless",
-                                "--no-sandbox",
-                                "--disable-gpu",
-                                // After a certificate error, Chromium uses no dictionaries.
-                                "--ignore-certificate-errors-spki-list="
-                                        + rig.edge().certificates().own().fingerprint().sha256(),
-                                "--remote-debugging-port=0",
-                                "--user-data-dir=" + folder.resolve("profile"),
-                                "https://localhost:" + rig.port() + page)
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("browser.log").toFile())
-                        .start();
-        try {
-            Await.until(() -> !result().isEmpty(), () -> "the page reports nothing");
-        } finally {
-            List<ProcessHandle> children = process.descendants().toList();
-            process.destroyForcibly().waitFor();
-            children.forEach(ProcessHandle::destroyForcibly);
-            children.forEach(child -> child.onExit().join());
-        }
+
+        URI uri = URI.create("https://localhost:" + rig.port() + page);
+        browser.visit(uri, folder.resolve("browser"), () -> !result().isEmpty());
+
         Matcher result = Pattern.compile("/result/1/2/(\\d+)/(\\d+)").matcher(result());
         assertTrue(result.matches(), result());
         assertTrue(Integer.parseInt(result.group(1)) > 30_000, result());
@@ -168,19 +148,5 @@ class DictionaryBrowserSlowIT {
                 .filter(target -> target.startsWith("/result"))
                 .findFirst()
                 .orElse("");
-    }
-
-    /** Finds Chromium in the same way as the dashboard's tests. */
-    private static @Nullable Path browser() {
-        String named = System.getenv("CHROMIUM");
-        return named != null
-                ? Path.of(named)
-                : Stream.of("chromium", "chromium-browser", "google-chrome")
-                        .flatMap(name ->
-                                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                                        .map(directory -> Path.of(directory, name)))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .orElse(null);
     }
 }
