@@ -206,13 +206,15 @@ class ImagesSlowIT {
 
         assertThat(download).hasBinaryContent(original("/photo.jpg"));
         List<String> lines = report().orElseThrow().lines().toList();
-        System.out.println(browser + " " + lines);
         assertThat(lines).hasSize(IMAGES.size());
         for (String line : lines) {
             String[] parts = line.split(" ", -1);
             int length = original(parts[0]).length;
+            // Debian 12's Chromium stretches the alpha of every AVIF file, also of those from
+            // libavif's encoder, as if it ranged from 16 to 235.
+            double tolerance = browser == Browser.CHROMIUM && line.contains("transparent") ? 3 : 1.5;
             assertThat(parts[1]).as(line).isEqualTo("true");
-            assertThat(Double.parseDouble(parts[2])).as(line).isLessThan(2);
+            assertThat(Double.parseDouble(parts[2])).as(line).isLessThan(tolerance);
             assertThat(Integer.parseInt(parts[3])).as(line).isBetween(1, length * 9 / 10);
             assertThat(Integer.parseInt(parts[4])).as(line).isEqualTo(length);
         }
