@@ -1,6 +1,5 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.model.environment.ImageConverter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
@@ -67,6 +66,7 @@ import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.ImageConverter;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;

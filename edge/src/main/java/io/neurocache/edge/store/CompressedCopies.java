@@ -30,7 +30,8 @@ public record CompressedCopies(Stage stage, List<Copy> list, int checksum) {
      * Indicates that the response is waiting to be compressed. A sliced response keeps this state,
      * because the copies belong to its slices.
      */
-    public static final CompressedCopies PENDING = new CompressedCopies(Stage.PENDING, List.of(), 0);
+    public static final CompressedCopies PENDING =
+            new CompressedCopies(Stage.PENDING, List.of(), 0);
 
     public static final int MAX_COPIES = 8;
 

@@ -1,7 +1,7 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.slab.SlabWriter;
 import java.io.IOException;

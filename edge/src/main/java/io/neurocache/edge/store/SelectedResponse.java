@@ -1,9 +1,9 @@
 package io.neurocache.edge.store;
 
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.rules.ContentCoding;
 import java.util.List;
 import java.util.Objects;
-import io.neurocache.edge.http.Fields;
 
 /**
  * The response selected for a request (RFC 9111 §4.1). It may be fully stored or still arriving
@@ -26,8 +26,9 @@ public record SelectedResponse(StoredHead head, BodyReader body, long length) {
     }
 
     /**
-     * Returns the AVIF copy in place of this response, which must be a stored image that {@linkplain
-     * StoredHead#hasImageCopy has one}. The result takes over the reference to the object.
+     * Returns the AVIF copy in place of this response, which must be a stored image that
+     * {@linkplain StoredHead#hasImageCopy has one}. The result takes over the reference to the
+     * object.
      */
     public SelectedResponse asImageCopy() {
         StoredHead copy = head.copy(0);

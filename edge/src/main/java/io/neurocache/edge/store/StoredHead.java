@@ -1,6 +1,5 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.store.CompressedCopies.Stage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
@@ -18,6 +17,7 @@ import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.MappedCopy;
+import io.neurocache.edge.store.CompressedCopies.Stage;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;

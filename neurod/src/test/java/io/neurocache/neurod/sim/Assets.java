@@ -13,7 +13,8 @@ import java.util.Objects;
 
 /**
  * Scripts and images that take the place of the pages, so that the nodes make every kind of copy. A
- * reader decodes each copy back to the origin's text, which shows the version that it was made from.
+ * reader decodes each copy back to the origin's text, which shows the version that it was made
+ * from.
  */
 final class Assets {
     /** The text that all versions have in common, which makes deltas worthwhile. */

@@ -22,7 +22,9 @@ record Key(int number, boolean isUpload, boolean isAsset) {
     }
 
     String path() {
-        return (isUpload ? "/cache/u" : number % 2 == 0 ? "/a/" : "/b/") + (isAsset ? ASSET : "") + number;
+        return (isUpload ? "/cache/u" : number % 2 == 0 ? "/a/" : "/b/")
+                + (isAsset ? ASSET : "")
+                + number;
     }
 
     String url() {

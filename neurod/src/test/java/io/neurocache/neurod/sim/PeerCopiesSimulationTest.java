@@ -1,8 +1,7 @@
 package io.neurocache.neurod.sim;
 
-import io.neurocache.edge.testing.TestCopies;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.neurocache.cluster.sim.QuietLogs;
 import io.neurocache.cluster.sim.ScriptedCluster;
@@ -15,6 +14,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.edge.testing.TestCopies;
 import io.neurocache.neurod.admin.Diagnosis;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
@@ -103,7 +103,9 @@ class PeerCopiesSimulationTest {
                     Fields browser = Assets.ofBrowser(new Key(0, false), script(old));
                     String delta =
                             send(ENTRY, request("GET", next).withFields(browser)).getFirst().body();
-                    assertThat(assertDoesNotThrow(() -> TestCopies.decode("dcb", delta, script(old))))
+                    assertThat(
+                                    assertDoesNotThrow(
+                                            () -> TestCopies.decode("dcb", delta, script(old))))
                             .isEqualTo(script(next));
 
                     // The owner's Vary header does not split the copy by dictionary.

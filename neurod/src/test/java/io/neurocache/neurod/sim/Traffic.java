@@ -118,7 +118,9 @@ final class Traffic {
     }
 
     private Key anyPage() {
-        return simulation.origin().page(random.nextInt(random.chance(400) ? HOT_PAGES : plan.pages()));
+        return simulation
+                .origin()
+                .page(random.nextInt(random.chance(400) ? HOT_PAGES : plan.pages()));
     }
 
     private Key anyUpload() {
@@ -266,7 +268,8 @@ final class Traffic {
 
     /** Returns the current text of an asset whose URL has the same pattern as the given one. */
     private String anyVersionLike(Key key) {
-        Key other = simulation.origin().page(key.number() % 2 + 2 * random.nextInt(plan.pages() / 2));
+        Key other =
+                simulation.origin().page(key.number() % 2 + 2 * random.nextInt(plan.pages() / 2));
         return Origin.body(other, simulation.origin().version(other));
     }
 

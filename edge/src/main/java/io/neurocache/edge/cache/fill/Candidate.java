@@ -1,11 +1,11 @@
 package io.neurocache.edge.cache.fill;
 
-import io.neurocache.edge.http.rules.DictionaryRules;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Form;
 import io.neurocache.edge.cache.fill.ResponseRules.Received;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;

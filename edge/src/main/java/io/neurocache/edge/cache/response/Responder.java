@@ -1,11 +1,5 @@
 package io.neurocache.edge.cache.response;
 
-import io.neurocache.edge.store.compression.Compressor;
-import io.neurocache.edge.store.ObjectRef;
-import io.neurocache.edge.http.rules.ImageRules;
-import io.neurocache.edge.http.rules.DictionaryRules;
-import io.neurocache.edge.model.config.RouteKey;
-import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -25,22 +19,28 @@ import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
+import io.neurocache.edge.http.rules.DictionaryRules;
+import io.neurocache.edge.http.rules.ImageRules;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.store.CompressedCopies;
+import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.compression.Compressor;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,11 @@ public final class Responder {
     private final Compressor compressor;
 
     /** Creates a responder that credits the bytes it sends to the given allowance. */
-    public Responder(SteadyClock clock, UpstreamSelector upstreams, OriginAllowance allowance, Compressor compressor) {
+    public Responder(
+            SteadyClock clock,
+            UpstreamSelector upstreams,
+            OriginAllowance allowance,
+            Compressor compressor) {
         this.clock = clock;
         this.upstreams = upstreams;
         this.allowance = allowance;
@@ -91,7 +95,8 @@ public final class Responder {
         if (dictionary == DictionaryRules.NONE) {
             reply(exchange, request, response, cacheStatus);
         } else {
-            Consumer<SelectedResponse> then = chosen -> reply(exchange, request, chosen, cacheStatus);
+            Consumer<SelectedResponse> then =
+                    chosen -> reply(exchange, request, chosen, cacheStatus);
             new DeltaWait(compressor, clock, exchange, response, dictionary, then).start();
         }
     }
@@ -101,7 +106,10 @@ public final class Responder {
      * AVIF copy if the client should get it, and otherwise the response itself.
      */
     private SelectedResponse withCopies(
-            Exchange exchange, CacheRequest request, SelectedResponse selected, CacheStatus status) {
+            Exchange exchange,
+            CacheRequest request,
+            SelectedResponse selected,
+            CacheStatus status) {
         ObjectRef object = selected.body().stored();
         if (object == null
                 || (status instanceof CacheStatus.Forwarded fetch

@@ -1,6 +1,5 @@
 package io.neurocache.edge.client.files;
 
-import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
@@ -9,6 +8,7 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.config.DirectorySettings;

@@ -349,9 +349,11 @@ public final class CompressionRules {
                         || (AcceptEncoding.toOrigin(request).equals(AcceptEncoding.UNENCODED)
                                 && isCompressible(response.first("Content-Type")));
         boolean isWithoutDictionary = !mayHaveEncoding || needsDecoding(response);
-        if (!vary.removeIf(name ->
-                (!mayHaveEncoding && name.equalsIgnoreCase(ACCEPT_ENCODING))
-                        || (isWithoutDictionary && name.equalsIgnoreCase(AVAILABLE_DICTIONARY)))) {
+        if (!vary.removeIf(
+                name ->
+                        (!mayHaveEncoding && name.equalsIgnoreCase(ACCEPT_ENCODING))
+                                || (isWithoutDictionary
+                                        && name.equalsIgnoreCase(AVAILABLE_DICTIONARY)))) {
             return response;
         }
         Fields.Builder fields = response.toBuilder().remove("Vary");

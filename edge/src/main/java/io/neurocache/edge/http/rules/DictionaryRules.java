@@ -1,11 +1,11 @@
 package io.neurocache.edge.http.rules;
 
-import java.util.regex.MatchResult;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +52,9 @@ public final class DictionaryRules {
     private DictionaryRules() {}
 
     /**
-     * Returns whether a path names a script or style sheet that is very unlikely to change in place.
-     * A part of its name must have at least eight characters, and mix letters and digits. This is
-     * stricter than {@link #pattern}, for which a wrong guess does no harm.
+     * Returns whether a path names a script or style sheet that is very unlikely to change in
+     * place. A part of its name must have at least eight characters, and mix letters and digits.
+     * This is stricter than {@link #pattern}, for which a wrong guess does no harm.
      */
     public static boolean hasHash(String path) {
         String name = path.substring(path.lastIndexOf('/') + 1);

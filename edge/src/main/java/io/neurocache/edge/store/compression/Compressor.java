@@ -1,6 +1,5 @@
 package io.neurocache.edge.store.compression;
 
-import java.io.IOException;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -11,6 +10,7 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.compression.Lane.Position;
 import io.neurocache.edge.store.compression.WorkBudget.Kind;
+import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 

@@ -68,8 +68,8 @@ final class CopyWriter {
     }
 
     /**
-     * Applies a change to the response that is now stored under a key, if that response needs it.
-     * A revalidation or another lane may replace the object during slow work. The change is then
+     * Applies a change to the response that is now stored under a key, if that response needs it. A
+     * revalidation or another lane may replace the object during slow work. The change is then
      * repeated, which is quick because {@link FinishedWork} has the result.
      *
      * @param afterFailure the stage that keeps later requests from repeating a change that failed
@@ -224,7 +224,10 @@ final class CopyWriter {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             failed =
-                    failed || isClosed || writer.write(ByteBuffer.wrap(bytes, offset, length)) != WriteResult.OK;
+                    failed
+                            || isClosed
+                            || writer.write(ByteBuffer.wrap(bytes, offset, length))
+                                    != WriteResult.OK;
             if (failed) {
                 throw new IOException("the slab is full or is about to be closed");
             }

@@ -28,7 +28,8 @@ final class DeltaEncoder {
      *
      * @throws IOException if the encoder fails, its result is wrong or the writer has been closed
      */
-    static byte[] encode(Content content, Content dictionary, int quality, CopyWriter writer) throws IOException {
+    static byte[] encode(Content content, Content dictionary, int quality, CopyWriter writer)
+            throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             ByteBuffer known = arena.allocate(dictionary.length()).asByteBuffer();
             dictionary.copyTo(known::put);
@@ -65,7 +66,8 @@ final class DeltaEncoder {
         }
     }
 
-    private static void verify(byte[] delta, ByteBuffer dictionary, Content content) throws IOException {
+    private static void verify(byte[] delta, ByteBuffer dictionary, Content content)
+            throws IOException {
         ByteArrayInputStream input =
                 new ByteArrayInputStream(delta, HEADER_BYTES, delta.length - HEADER_BYTES);
         try (BrotliInputStream decoder = new BrotliInputStream(input, BUFFER_BYTES)) {

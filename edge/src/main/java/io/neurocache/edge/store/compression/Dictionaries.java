@@ -117,7 +117,8 @@ final class Dictionaries {
     }
 
     /** Reads a version and updates the table. Returns null if it is unusable or not wanted. */
-    private @Nullable NewCopy delta(Content content, Version version, LongPredicate isWanted, int quality) {
+    private @Nullable NewCopy delta(
+            Content content, Version version, LongPredicate isWanted, int quality) {
         try (ObjectRef object = store.acquire(CacheKey.bytes(version.slabKey()))) {
             Content dictionary = object != null && isUsable(object) ? Content.of(object) : null;
             if (dictionary == null) {

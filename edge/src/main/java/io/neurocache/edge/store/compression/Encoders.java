@@ -23,7 +23,9 @@ final class Encoders {
     /** This quality saves another 10 to 15 percent, and takes more than a second per megabyte. */
     static final int BEST = 11;
 
-    /** This quality shrinks a large delta by a third. The best one takes twice as long for little. */
+    /**
+     * This quality shrinks a large delta by a third. The best one takes twice as long for little.
+     */
     static final int BEST_FOR_DELTAS = 10;
 
     private static final int BUFFER_BYTES = 16 * 1024;

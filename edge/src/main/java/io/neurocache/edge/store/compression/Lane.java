@@ -104,7 +104,8 @@ final class Lane implements AutoCloseable {
     private void dropOne() {
         Map.Entry<Long, SequencedMap<Long, Runnable>> longest =
                 Collections.max(
-                        waiting.entrySet(), Comparator.comparingInt(each -> each.getValue().size()));
+                        waiting.entrySet(),
+                        Comparator.comparingInt(each -> each.getValue().size()));
         routes.remove(longest.getValue().pollLastEntry().getKey());
         if (longest.getValue().isEmpty()) {
             waiting.remove(longest.getKey());

@@ -114,8 +114,11 @@ final class TextCopies {
                         .findFirst()
                         .orElse(null);
         if (quick != null && quick.bytes().length >= MIN_IMPROVED_DELTA_BYTES) {
-            NewCopy best = dictionaries.delta(content, quick.dictionary(), Encoders.BEST_FOR_DELTAS);
-            if (best != null && best.bytes().length > 0 && best.bytes().length < quick.bytes().length) {
+            NewCopy best =
+                    dictionaries.delta(content, quick.dictionary(), Encoders.BEST_FOR_DELTAS);
+            if (best != null
+                    && best.bytes().length > 0
+                    && best.bytes().length < quick.bytes().length) {
                 copies.set(copies.indexOf(quick), best);
             }
         }

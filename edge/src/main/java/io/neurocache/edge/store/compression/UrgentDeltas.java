@@ -90,7 +90,10 @@ final class UrgentDeltas implements AutoCloseable {
     private void serve(Request request) {
         ObjectRef object = request.object();
         Content content = Encoders.hasBrotli() && object.verify() ? Content.of(object) : null;
-        NewCopy delta = content == null ? null : dictionaries.delta(content, request.dictionary(), Encoders.QUICK);
+        NewCopy delta =
+                content == null
+                        ? null
+                        : dictionaries.delta(content, request.dictionary(), Encoders.QUICK);
         if (content == null || delta == null || !TextCopies.isUseful(delta.bytes(), object)) {
             // A dictionary that is missing may still arrive, and the table of versions shows that.
             if (content == null || delta != null) {
