@@ -25,6 +25,7 @@ module io.neurocache.edge {
     requires transitive io.netty.transport;
     requires io.netty.transport.unix.common;
     requires io.netty.transport.classes.epoll;
+    requires java.management;
     requires com.aayushatharva.brotli4j;
     requires com.fasterxml.jackson.annotation;
     requires tools.jackson.core;

@@ -15,6 +15,14 @@ public interface EdgeClock extends InstantSource {
     long nanoTime();
 
     /**
+     * Returns the CPU time that the calling thread has used, in nanoseconds. Only the difference
+     * between two values is meaningful. Hosts without such a clock fall back to elapsed time.
+     */
+    default long threadCpuNanos() {
+        return nanoTime();
+    }
+
+    /**
      * Returns the wall-clock time in milliseconds since the epoch. This time may be wrong, and may
      * jump forward or backward.
      */

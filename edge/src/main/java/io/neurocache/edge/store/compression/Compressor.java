@@ -53,7 +53,7 @@ public final class Compressor implements AutoCloseable {
      */
     public Compressor(EdgeContext context, StoredObjects objects) {
         EdgeEnvironment threads = context.environment();
-        var budget = new WorkBudget(context.clock()::nanoTime);
+        var budget = new WorkBudget(threads.clock());
         var quickWork = new FinishedWork(MAX_QUICK_RESULT_BYTES);
         var slowWork = new FinishedWork(MAX_SLOW_RESULT_BYTES);
         writer = new CopyWriter(context, objects);

@@ -75,11 +75,8 @@ final class ImageCopies {
         if (!ImageRules.isConvertible(original.array())) {
             return FinishedWork.NOTHING;
         }
-        long startNanos = clock.nanoTime();
         Result result = converter.convert(site, original.array());
-        // The converter has the lowest priority, so on a busy machine it mostly waits.
-        long elapsedNanos = clock.nanoTime() - startNanos;
-        budget.charge(WorkBudget.Kind.SLOW, result.cpuTime().toNanos() - elapsedNanos);
+        budget.charge(WorkBudget.Kind.SLOW, result.cpuTime().toNanos());
         return switch (result) {
             case Result.Converted(ByteBuffer avif, _)
                     when avif.remaining() <= content.length() * CopyWriter.MAX_RATIO -> {

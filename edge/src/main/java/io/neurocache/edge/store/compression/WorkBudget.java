@@ -1,11 +1,11 @@
 package io.neurocache.edge.store.compression;
 
+import io.neurocache.edge.model.environment.EdgeClock;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
- * Limits the time that a node spends on all copies together. It earns half a second per second, and
- * saves up a limited amount for bursts.
+ * Limits the CPU time that a node spends on all copies together. It earns half a second per second,
+ * and saves up a limited amount for bursts.
  *
  * <p>The earnings first fill a reserve that only quick work may use. Slow work gets what is left
  * over, so it never delays quick work, however long it has taken. A task's cost is known only
@@ -23,7 +23,7 @@ final class WorkBudget {
     /** The balance at which work resumes, so that a spent budget does not wake threads often. */
     private static final long RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final LongSupplier clock;
+    private final EdgeClock clock;
     private long reserveNanos = MAX_RESERVE_NANOS;
     private long surplusNanos = MAX_SURPLUS_NANOS;
     private long earnedAtNanos;
@@ -36,9 +36,9 @@ final class WorkBudget {
         SLOW
     }
 
-    WorkBudget(LongSupplier clock) {
+    WorkBudget(EdgeClock clock) {
         this.clock = clock;
-        this.earnedAtNanos = clock.getAsLong();
+        this.earnedAtNanos = clock.nanoTime();
     }
 
     /** Returns how long work of a kind has to wait, or 0 if it may start now. */
@@ -49,17 +49,17 @@ final class WorkBudget {
         return balance > 0 ? 0 : (earnedFirst + RESUME_NANOS - balance) * ELAPSED_PER_EARNED;
     }
 
-    /** Runs a task, and charges the time that it takes. */
+    /** Runs a task, and charges its CPU time. On a busy machine, it may take many times as long. */
     void run(Kind kind, Runnable task) {
-        long startNanos = clock.getAsLong();
+        long startNanos = clock.threadCpuNanos();
         try {
             task.run();
         } finally {
-            charge(kind, clock.getAsLong() - startNanos);
+            charge(kind, clock.threadCpuNanos() - startNanos);
         }
     }
 
-    /** Charges time. A running task may pass a negative amount for time in which it only waited. */
+    /** Charges CPU time, such as the time that another process has spent on a task. */
     synchronized void charge(Kind kind, long nanos) {
         earn();
         if (kind == Kind.QUICK) {
@@ -70,7 +70,7 @@ final class WorkBudget {
     }
 
     private void earn() {
-        long now = clock.getAsLong();
+        long now = clock.nanoTime();
         long earned = Math.max(0, now - earnedAtNanos) / ELAPSED_PER_EARNED;
         earnedAtNanos = now;
         long toReserve = Math.clamp(MAX_RESERVE_NANOS - reserveNanos, 0, earned);

@@ -2,6 +2,7 @@ package io.neurocache.edge.store.compression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.store.compression.Lane.Position;
 import io.neurocache.edge.store.compression.WorkBudget.Kind;
@@ -23,8 +24,26 @@ class LaneTest {
     private final Queue<Runnable> due = new ArrayDeque<>();
     private final List<Long> done = new ArrayList<>();
     private long nowNanos;
-    private final WorkBudget budget = new WorkBudget(() -> nowNanos);
+    private long cpuNanos;
+    private final WorkBudget budget = new WorkBudget(new ManualClock());
     private final Lane lane = new Lane(new ManualWorker(), budget, Kind.QUICK);
+
+    private final class ManualClock implements EdgeClock {
+        @Override
+        public long nanoTime() {
+            return nowNanos;
+        }
+
+        @Override
+        public long threadCpuNanos() {
+            return cpuNanos;
+        }
+
+        @Override
+        public long millis() {
+            return Duration.ofNanos(nowNanos).toMillis();
+        }
+    }
 
     private final class ManualWorker implements Worker {
         @Override
@@ -50,6 +69,7 @@ class LaneTest {
                 () -> {
                     done.add(object);
                     nowNanos += SECOND;
+                    cpuNanos += SECOND;
                 });
     }
 
@@ -90,6 +110,12 @@ class LaneTest {
         runAll();
         assertThat(done).hasSize(Lane.MAX_WAITING);
         assertThat(nowNanos / SECOND).isBetween(2L * Lane.MAX_WAITING - 45, 2L * Lane.MAX_WAITING);
+    }
+
+    @Test
+    void waitingForABusyProcessorCostsNothing() {
+        budget.run(Kind.QUICK, () -> nowNanos += 100 * SECOND);
+        assertThat(budget.delayNanos(Kind.QUICK)).isZero();
     }
 
     @Test
