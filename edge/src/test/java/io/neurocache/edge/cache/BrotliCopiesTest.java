@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.aayushatharva.brotli4j.encoder.Encoder;
 import io.neurocache.edge.cache.CopySite.Got;
 import io.neurocache.edge.http.rules.CompressionRules;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.testing.TestCopies;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -131,6 +132,20 @@ class BrotliCopiesTest {
         site.get("/good.js", BROWSER);
         assertThat(site.get("/good.js", BROWSER).coding()).isEqualTo("br");
         assertThat(site.rig.edge().counters().compressed.sum()).isOne();
+    }
+
+    /** Earlier releases have stored all gzip in this way. */
+    @Test
+    void gzipThatWasStoredWithoutCopiesIsStillServed() throws IOException {
+        site.putGzip("/a.js", GZIP);
+        site.use(CopySite.rule(site.origin.address()).with(RouteKey.COMPRESS, false));
+        site.get("/a.js", BROWSER);
+        site.use(CopySite.rule(site.origin.address()));
+        site.restart();
+
+        assertThat(site.get("/a.js", BROWSER).body()).isEqualTo(GZIP);
+        assertThat(site.get("/a.js").body()).isEqualTo(SCRIPT);
+        assertThat(site.origin.requests()).hasSize(1);
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.NameHashes;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.store.CompressedCopies.Stage;
 import io.neurocache.edge.store.StoredHead.Provenance;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -33,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -197,11 +199,24 @@ class StoredHeadTest {
                 head.tags(), StoredHead.of(head.withCopies(CompressedCopies.NONE)).tags());
     }
 
+    /** Earlier releases write only 255 and counts, and treat a count above 8 as a miss. */
+    @Test
+    void theStagesKeepTheMeaningOfStoredCounts() {
+        Map.of(Stage.PENDING, 255, Stage.QUICK, 64, Stage.DONE, 0, Stage.CONVERTED, 32)
+                .forEach((stage, stored) -> {
+                    byte[] meta =
+                            StoredHead.of(encode(7, "X", "y"))
+                                    .withCopies(new CompressedCopies(stage, List.of(), 0));
+                    assertEquals(stored.intValue(), meta[62] & 0xFF);
+                    assertEquals(stage, StoredHead.of(meta).stage());
+                });
+    }
+
     @Test
     void compressedCopiesFollowTheBodyWithSeparateHeaders() {
         CompressedCopies copies =
                 new CompressedCopies(
-                        CompressedCopies.Stage.DONE,
+                        Stage.DONE,
                         List.of(
                                 new CompressedCopies.Copy(ContentCoding.BROTLI, 20, 0),
                                 new CompressedCopies.Copy(ContentCoding.GZIP, 30, 0)),
