@@ -136,14 +136,14 @@ class DeltaTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {40_000, 1_000_000})
+    @ValueSource(ints = {40_000, 1_500_000})
     void theWaitEndsWhenASlowLinkWouldHaveCarriedTheFile(int length) throws IOException {
         deploy(/* isGzip= */ true);
         String gzip = TestCopies.gzip(TestCopies.script(1, length));
         site.putGzip(NEW_PATH, gzip);
         site.rig.holdWorkers("edge-compress");
 
-        long expectedMillis = Math.min(1000, gzip.length() / 200);
+        long expectedMillis = Math.min(2000, gzip.length() / 200);
         assertThat(timeForWholeFile(having(OLD)).toMillis())
                 .isBetween(expectedMillis - 1, expectedMillis + 10);
     }

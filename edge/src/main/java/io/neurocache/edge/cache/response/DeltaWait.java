@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class DeltaWait implements Exchange.Listener {
-    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The time for one byte at 1.6 Mbit/s, which is a phone with poor reception. */
     private static final long SLOW_LINK_NANOS_PER_BYTE = 5_000;
