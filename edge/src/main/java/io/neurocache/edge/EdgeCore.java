@@ -66,6 +66,7 @@ import io.neurocache.edge.model.config.SitePorts;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.ImageConverter;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;
@@ -700,6 +701,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     public String brotliFailure() {
         return compressor.brotliFailure();
+    }
+
+    /**
+     * Sets the converter for the routes that have {@code images} turned on. The caller must close
+     * it before this edge, so that a running conversion ends.
+     */
+    public void convertImagesWith(ImageConverter converter) {
+        compressor.convertImagesWith(converter);
     }
 
     /**

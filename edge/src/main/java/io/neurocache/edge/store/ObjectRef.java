@@ -1,6 +1,7 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.slab.SlabWriter;
 import java.io.IOException;
@@ -82,6 +83,17 @@ public final class ObjectRef implements Acquired, AutoCloseable {
         return head.bodyLength(store.slab().bodyLength(handle()));
     }
 
+    /** Returns the length of the smallest among the body and its copies other than deltas. */
+    public long smallestWholeLength() {
+        long smallest = bodyLength();
+        for (int i = 0; i < head.copyCount(); i++) {
+            if (head.dictionary(i) == DictionaryRules.NONE) {
+                smallest = Math.min(smallest, head.copyLength(i));
+            }
+        }
+        return smallest;
+    }
+
     /**
      * Returns the length in bytes of the full response body, even if that body is stored separately
      * in {@link Slices}.
@@ -105,6 +117,11 @@ public final class ObjectRef implements Acquired, AutoCloseable {
         store.copyBody(handle(), sink);
     }
 
+    /** Returns the bytes of the compressed copy with the given index. This method may block. */
+    public byte[] readCopy(int index) {
+        return store.read(handle(), head.copy(index));
+    }
+
     /**
      * Returns a copy of at most the first {@code maxBytes} of the body, or null if they are not in
      * memory. This method never blocks.
@@ -116,6 +133,19 @@ public final class ObjectRef implements Acquired, AutoCloseable {
     /** Returns the cache key under which the response is stored. */
     public String cacheKey() {
         return StoredKey.cacheKey(store.slab().key(handle()));
+    }
+
+    /**
+     * Returns the key for {@link ResponseStore#acquire}. Unlike the ID, it stays the same when the
+     * response is revalidated or gets copies.
+     */
+    public byte[] slabKey() {
+        return store.slab().key(handle());
+    }
+
+    /** Returns the hash of the {@link #slabKey}, without allocating. */
+    public long keyHash() {
+        return store.slab().keyHash(handle());
     }
 
     /**
