@@ -17,7 +17,7 @@ final class Sandbox {
     static final int MAX_CPU_SECONDS = 60;
 
     /** How much the address space may grow. That is enough for the largest permitted image. */
-    static final long MAX_ADDED_BYTES = 1L << 30;
+    private static final long MAX_ADDED_BYTES = 1L << 30;
 
     private static final int MAX_ADDED_THREADS = 256;
 
