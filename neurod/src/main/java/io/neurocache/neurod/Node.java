@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.images.ConverterSupervisor;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
@@ -35,6 +34,7 @@ import io.neurocache.neurod.cluster.recognition.CookieReplicator;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.StartException;
+import io.neurocache.neurod.images.ConverterSupervisor;
 import io.neurocache.neurod.monitoring.accesslog.AccessLog;
 import io.neurocache.neurod.monitoring.accesslog.OptionalAccessLog;
 import io.neurocache.neurod.monitoring.events.NodeEvents;

@@ -1,16 +1,15 @@
 package io.neurocache.edge.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.neurocache.base.Sha256;
-import java.util.Base64;
-import io.neurocache.edge.testing.Browser;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Await;
+import io.neurocache.edge.testing.Browser;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -22,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,7 +43,8 @@ class DictionaryBrowserSlowIT {
     private EdgeRig rig;
 
     /**
-     * Returns a page that loads two scripts in turn and reports how many bytes that took. The browser checks the integrity of the second.
+     * Returns a page that loads two scripts in turn and reports how many bytes that took. The
+     * browser checks the integrity of the second.
      *
      * @param probe another URL for which the browser offers the first script as a dictionary
      */
@@ -74,7 +75,13 @@ class DictionaryBrowserSlowIT {
         }
         </script>
         """
-                .formatted(before, probe, after, Base64.getEncoder().encodeToString(hash), before, after);
+                .formatted(
+                        before,
+                        probe,
+                        after,
+                        Base64.getEncoder().encodeToString(hash),
+                        before,
+                        after);
     }
 
     private static String responseTo(Conversation.Request request) {

@@ -74,7 +74,9 @@ public enum Browser {
                         "%s:\tOID.2.16.840.1.101.3.4.2.1\t%s\t\n"
                                 .formatted(
                                         page.getAuthority(),
-                                        HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash)));
+                                        HexFormat.ofDelimiter(":")
+                                                .withUpperCase()
+                                                .formatHex(hash)));
             }
             return List.of("--no-remote", "--profile", profile.toString());
         }
@@ -101,7 +103,11 @@ public enum Browser {
     private Optional<Path> find() {
         return Optional.ofNullable(System.getenv(name()))
                 .map(Path::of)
-                .or(() -> programs.stream().flatMap(Browser::places).filter(Files::isExecutable).findFirst());
+                .or(() ->
+                        programs.stream()
+                                .flatMap(Browser::places)
+                                .filter(Files::isExecutable)
+                                .findFirst());
     }
 
     private static Stream<Path> places(String program) {

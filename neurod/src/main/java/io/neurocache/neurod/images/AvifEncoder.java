@@ -46,7 +46,8 @@ final class AvifEncoder {
                 throw new VipsError("too many pixels");
             }
             // This changes the number of channels and bits, but does not apply the profile.
-            VImage copy = image.autorot().colourspace(VipsInterpretation.INTERPRETATION_sRGB).copy();
+            VImage copy =
+                    image.autorot().colourspace(VipsInterpretation.INTERPRETATION_sRGB).copy();
             // In libvips 8.14, "strip" cannot spare the profile.
             boolean hasProfile = false;
             for (String field : copy.getFields()) {

@@ -14,8 +14,8 @@ import java.util.Base64;
  * The child process that converts images.
  *
  * <p>It first writes a string that says why it cannot work, or an empty one once it is confined. It
- * then reads images and writes their copies, each preceded by its length, until an image is
- * damaged or the end of its input makes it fail.
+ * then reads images and writes their copies, each preceded by its length, until an image is damaged
+ * or the end of its input makes it fail.
  */
 final class ConverterMain {
     /** The length in a reply for an image whose copy would be no smaller. */

@@ -114,7 +114,9 @@ final class ConverterProcess implements AutoCloseable {
      */
     void start(List<String> command) throws IOException, InterruptedException {
         var builder =
-                new ProcessBuilder(command).directory(new File("/")).redirectError(Redirect.DISCARD);
+                new ProcessBuilder(command)
+                        .directory(new File("/"))
+                        .redirectError(Redirect.DISCARD);
         builder.environment().clear();
         if (!command.stream().allMatch(Tokens::isAscii)) {
             // The JVM would not find its files in the default locale.
@@ -190,7 +192,9 @@ final class ConverterProcess implements AutoCloseable {
     Duration takeCpuTime(Duration estimate) {
         Duration before = cpuTime;
         cpuTime =
-                (process.isDone() ? process.join().info().totalCpuDuration() : Optional.<Duration>empty())
+                (process.isDone()
+                                ? process.join().info().totalCpuDuration()
+                                : Optional.<Duration>empty())
                         .filter(total -> total.compareTo(before) >= 0)
                         .orElse(before.plus(estimate));
         return cpuTime.minus(before);

@@ -118,7 +118,8 @@ class AvifConversionIT {
         checksum.update(huge.putInt(16, 60_000).putInt(20, 60_000).slice(12, 17));
         huge.putInt(29, (int) checksum.getValue());
         byte[] svg =
-                ("<svg xmlns='http://www.w3.org/2000/svg' width='99' height='99'/>" + " ".repeat(9000))
+                ("<svg xmlns='http://www.w3.org/2000/svg' width='99' height='99'/>"
+                                + " ".repeat(9000))
                         .getBytes(ISO_8859_1);
 
         for (byte[] file : List.of(Arrays.copyOf(photo, photo.length / 2), huge.array(), svg)) {

@@ -31,7 +31,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 class ConverterSupervisorIT {
     static final Routes WITH_IMAGES =
-            new Routes(List.of(Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://127.0.0.1:1"))).with(RouteKey.IMAGES, true)));
+            new Routes(
+                    List.of(
+                            Rules.of(
+                                            Glob.of("**"),
+                                            List.of(OriginAddress.parse("http://127.0.0.1:1")))
+                                    .with(RouteKey.IMAGES, true)));
 
     private static final byte[] IMAGE = ("x".repeat(99) + "\n").getBytes(UTF_8);
     private static final String READY = "printf '\\0\\0';";
@@ -186,7 +191,8 @@ class ConverterSupervisorIT {
 
     @Test
     void processThatCannotStartGetsNoImageAndIsNotStartedAgainAtOnce() {
-        try (var converter = supervise("printf '\\0\\12unconfined';" + COPY + ";" + HANG, PATIENT)) {
+        try (var converter =
+                supervise("printf '\\0\\12unconfined';" + COPY + ";" + HANG, PATIENT)) {
             assertThat(converter.convert("a", IMAGE)).isInstanceOf(Result.Unavailable.class);
             assertThat(converter.convert("a", IMAGE))
                     .isEqualTo(new Result.Unavailable(Duration.ZERO));

@@ -71,7 +71,8 @@ public final class SampleImages {
                 Map.of(
                         "photo.jpg", photo,
                         "turned.jpg", turned,
-                        "profile.jpg", withSegment(turned, 0xE2, ascii("ICC_PROFILE\0\1\1"), PROFILE),
+                        "profile.jpg",
+                                withSegment(turned, 0xE2, ascii("ICC_PROFILE\0\1\1"), PROFILE),
                         "gray.jpg", encode("jpeg", 1, DataBuffer.TYPE_BYTE),
                         "deep.png", encode("png", 3, DataBuffer.TYPE_USHORT),
                         "transparent.png", encode("png", 4, DataBuffer.TYPE_BYTE),
@@ -107,7 +108,8 @@ public final class SampleImages {
         boolean hasAlpha = channels % 2 == 0;
         var model =
                 new ComponentColorModel(
-                        ColorSpace.getInstance(channels < 3 ? ColorSpace.CS_GRAY : ColorSpace.CS_sRGB),
+                        ColorSpace.getInstance(
+                                channels < 3 ? ColorSpace.CS_GRAY : ColorSpace.CS_sRGB),
                         hasAlpha,
                         /* isAlphaPremultiplied= */ false,
                         hasAlpha ? Transparency.TRANSLUCENT : Transparency.OPAQUE,
@@ -121,7 +123,8 @@ public final class SampleImages {
             double value = value(x, y, i % channels) + noise.nextDouble(-0.004, 0.004);
             raster.setSample(x, y, i % channels, value * max);
         }
-        return write(new BufferedImage(model, raster, /* isRasterPremultiplied= */ false, null), format);
+        return write(
+                new BufferedImage(model, raster, /* isRasterPremultiplied= */ false, null), format);
     }
 
     private static byte[] write(BufferedImage image, String format) {

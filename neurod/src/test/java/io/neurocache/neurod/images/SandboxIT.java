@@ -28,7 +28,9 @@ class SandboxIT {
      */
     private record Call(String name, int amd64, int aarch64, long argument) {
         String text() {
-            return (System.getProperty("os.arch").equals("amd64") ? amd64 : aarch64) + ":" + argument;
+            return (System.getProperty("os.arch").equals("amd64") ? amd64 : aarch64)
+                    + ":"
+                    + argument;
         }
     }
 
@@ -63,7 +65,9 @@ class SandboxIT {
         List<String> command = ConverterProcess.command(SandboxProbe.class, calls);
         Process probe;
         try (ExecutorService parent = Executors.newSingleThreadExecutor()) {
-            probe = parent.submit(new ProcessBuilder(command).redirectErrorStream(true)::start).get();
+            probe =
+                    parent.submit(new ProcessBuilder(command).redirectErrorStream(true)::start)
+                            .get();
 
             List<String> errors = List.of(probe.inputReader().readLine().split(" "));
 

@@ -27,7 +27,8 @@ final class SandboxProbe {
                 new CFunction(
                         "syscall",
                         FunctionDescriptor.of(
-                                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG,
+                                JAVA_LONG),
                         Linker.Option.firstVariadicArg(1),
                         Linker.Option.captureCallState("errno"));
         MemorySegment errno = Arena.global().allocate(Linker.Option.captureStateLayout());
@@ -40,7 +41,8 @@ final class SandboxProbe {
                 Object[] values = {
                     errno, Long.valueOf(parts[0]), Long.valueOf(parts[1]), 0L, 0L, 0L, 0L
                 };
-                long result = CompletableFuture.supplyAsync(() -> syscall.call(values), older).join();
+                long result =
+                        CompletableFuture.supplyAsync(() -> syscall.call(values), older).join();
                 results.append(result == -1 ? errno.get(JAVA_INT, 0) : 0).append(' ');
             }
             System.out.println(results);

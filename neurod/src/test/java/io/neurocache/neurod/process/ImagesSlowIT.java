@@ -72,18 +72,24 @@ class ImagesSlowIT {
     private NeurodProcess node;
 
     private static byte[] original(String path) {
-        byte[] image = Objects.requireNonNull(IMAGES.get(path.substring(path.lastIndexOf('/') + 1)));
+        byte[] image =
+                Objects.requireNonNull(IMAGES.get(path.substring(path.lastIndexOf('/') + 1)));
         return path.startsWith("/truncated/") ? Arrays.copyOf(image, image.length / 2) : image;
     }
 
-    private static void respond(Conversation.Request request, Conversation with) throws IOException {
+    private static void respond(Conversation.Request request, Conversation with)
+            throws IOException {
         String path = request.target();
         boolean isImage = path.endsWith(".jpg") || path.endsWith(".png");
         byte[] body = isImage ? original(path) : PAGE.getBytes(UTF_8);
         with.send(
                 "HTTP/1.1 200 OK\r\nContent-Type: %s\r\nCache-Control: max-age=3600%s\r\n"
                                 .formatted(
-                                        isImage ? (path.endsWith(".png") ? "image/png" : "image/jpeg") : "text/html",
+                                        isImage
+                                                ? (path.endsWith(".png")
+                                                        ? "image/png"
+                                                        : "image/jpeg")
+                                                : "text/html",
                                         path.startsWith("/original/") ? ", no-transform" : "")
                         + "ETag: \"1\"\r\nContent-Length: %d\r\n\r\n".formatted(body.length));
         with.send(body);
@@ -100,7 +106,11 @@ class ImagesSlowIT {
         Path routes = NeurodProcess.origins(folder, origin.address(), "images: on");
         node =
                 NeurodProcess.start(
-                        folder.resolve("data"), "--slab-size", "16m", "--origins", routes.toString());
+                        folder.resolve("data"),
+                        "--slab-size",
+                        "16m",
+                        "--origins",
+                        routes.toString());
     }
 
     @AfterEach
@@ -115,7 +125,9 @@ class ImagesSlowIT {
         try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             HttpResponse<byte[]> response =
                     client.sendAsync(
-                                    HttpRequest.newBuilder(onLocalhost(path)).headers(fields).build(),
+                                    HttpRequest.newBuilder(onLocalhost(path))
+                                            .headers(fields)
+                                            .build(),
                                     HttpResponse.BodyHandlers.ofByteArray())
                             .join();
             if (response.headers().allValues("Content-Type").contains("image/avif")) {
@@ -212,7 +224,8 @@ class ImagesSlowIT {
             int length = original(parts[0]).length;
             // Debian 12's Chromium stretches the alpha of every AVIF file, also of those from
             // libavif's encoder, as if it ranged from 16 to 235.
-            double tolerance = browser == Browser.CHROMIUM && line.contains("transparent") ? 3 : 1.5;
+            double tolerance =
+                    browser == Browser.CHROMIUM && line.contains("transparent") ? 3 : 1.5;
             assertThat(parts[1]).as(line).isEqualTo("true");
             assertThat(Double.parseDouble(parts[2])).as(line).isLessThan(tolerance);
             assertThat(Integer.parseInt(parts[3])).as(line).isBetween(1, length * 9 / 10);

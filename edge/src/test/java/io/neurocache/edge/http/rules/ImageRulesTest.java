@@ -96,7 +96,9 @@ class ImageRulesTest {
         var file = new StringBuilder("ffd8");
         for (String segment : segments.replace(" ", "").split(",", -1)) {
             String data = segment.substring(2);
-            file.append("ff%s%04x%s".formatted(segment.substring(0, 2), segment.length() / 2 + 1, data));
+            file.append(
+                    "ff%s%04x%s"
+                            .formatted(segment.substring(0, 2), segment.length() / 2 + 1, data));
         }
         return HexFormat.of().parseHex(file + "ffda");
     }
@@ -165,7 +167,9 @@ class ImageRulesTest {
             }
         }
         for (String start :
-                new String[] {"ffd8ffe00000", "89504e470d0a1a0afffffff4", "89504e470d0a1a0a7fffffff"}) {
+                new String[] {
+                    "ffd8ffe00000", "89504e470d0a1a0afffffff4", "89504e470d0a1a0a7fffffff"
+                }) {
             assertThat(ImageRules.isConvertible(Arrays.copyOf(HexFormat.of().parseHex(start), 99)))
                     .isFalse();
         }
