@@ -65,7 +65,7 @@ class DictionaryBrowserSlowIT {
           // The browser stores the dictionary in the background, so poll until it offers it.
           // A POST request is used because the origin receives all of its headers.
           let isOffered = false;
-          while (!isOffered) {
+          while (!isOffered && performance.now() < 20000) {
             isOffered = await (await fetch("%s", { method: "POST" })).json();
           }
           await load("%s", "sha256-%s");
