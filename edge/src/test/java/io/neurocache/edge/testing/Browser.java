@@ -63,6 +63,7 @@ public enum Browser {
                     user_pref("network.connectivity-service.enabled", false);
                     user_pref("app.normandy.enabled", false);
                     user_pref("datareporting.policy.dataSubmissionEnabled", false);
+                    // Firefox 153 offers no dictionaries by default.
                     user_pref("network.http.dictionaries.enable", true);
                     user_pref("browser.download.folderList", 2);
                     user_pref("browser.download.dir", "%s");
