@@ -63,6 +63,8 @@ public enum Browser {
                     user_pref("network.connectivity-service.enabled", false);
                     user_pref("app.normandy.enabled", false);
                     user_pref("datareporting.policy.dataSubmissionEnabled", false);
+                    // Firefox 153 offers no dictionaries by default.
+                    user_pref("network.http.dictionaries.enable", true);
                     user_pref("browser.download.folderList", 2);
                     user_pref("browser.download.dir", "%s");
                     """
@@ -74,7 +76,9 @@ public enum Browser {
                         "%s:\tOID.2.16.840.1.101.3.4.2.1\t%s\t\n"
                                 .formatted(
                                         page.getAuthority(),
-                                        HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash)));
+                                        HexFormat.ofDelimiter(":")
+                                                .withUpperCase()
+                                                .formatHex(hash)));
             }
             return List.of("--no-remote", "--profile", profile.toString());
         }
@@ -101,7 +105,11 @@ public enum Browser {
     private Optional<Path> find() {
         return Optional.ofNullable(System.getenv(name()))
                 .map(Path::of)
-                .or(() -> programs.stream().flatMap(Browser::places).filter(Files::isExecutable).findFirst());
+                .or(() ->
+                        programs.stream()
+                                .flatMap(Browser::places)
+                                .filter(Files::isExecutable)
+                                .findFirst());
     }
 
     private static Stream<Path> places(String program) {

@@ -16,9 +16,10 @@ import java.lang.foreign.Arena;
 /** Decodes JPEG and PNG images and encodes them as AVIF. Only the child process may use it. */
 final class AvifEncoder {
     /** At this quality, people see no difference when they compare most images side by side. */
-    private static final int QUALITY = 70;
+    private static final int QUALITY = 65;
 
-    private static final int EFFORT = 2;
+    /** Effort 2 needs 7% more bytes for the same quality, and effort 4 three times the CPU time. */
+    private static final int EFFORT = 3;
 
     private static final String PROFILE = "icc-profile-data";
 
@@ -45,7 +46,8 @@ final class AvifEncoder {
                 throw new VipsError("too many pixels");
             }
             // This changes the number of channels and bits, but does not apply the profile.
-            VImage copy = image.autorot().colourspace(VipsInterpretation.INTERPRETATION_sRGB).copy();
+            VImage copy =
+                    image.autorot().colourspace(VipsInterpretation.INTERPRETATION_sRGB).copy();
             // In libvips 8.14, "strip" cannot spare the profile.
             boolean hasProfile = false;
             for (String field : copy.getFields()) {
