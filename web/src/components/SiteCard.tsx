@@ -10,6 +10,7 @@ import {
 import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { CachedPages } from "./CachedPages";
 import { Link } from "./Link";
+import { SavedBytes } from "./SavedBytes";
 import { SiteCharts } from "./SiteCharts";
 
 interface SiteCardProps {
@@ -83,6 +84,7 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
             </header>
             <MissingCertificate hosts={site.hosts} />
             <CachedPages site={site} period={period} />
+            <SavedBytes site={site} period={period} />
             <SiteCharts history={site.history} />
             {application && href === null ? <p className="soft">{application.summary}</p> : null}
         </section>

@@ -4,6 +4,7 @@ import {
     certificateOf,
     describeSavings,
     type Site,
+    savedTotal,
     shareCounts,
     shareOf,
     sharePercent,
@@ -20,7 +21,9 @@ test("URLs keep their host only if the hosts differ", () => {
 });
 
 function siteWith(pages: Site["pages"], cached = 0, misses = 0): Site {
-    return { ...totalOf([]), site: "a.example", pages, cached, misses, hosts: [], history: [] };
+    const body_savings = { compression: 1, deltas: 20, images: 300 };
+    const rest = { site: "a.example", body_savings, hosts: [], history: [] };
+    return { ...totalOf([]), ...rest, pages, cached, misses };
 }
 
 function described(...sites: Site[]): string {
@@ -58,6 +61,10 @@ test("100 % means all requests, and an unknown time is left out", () => {
     expect(describeSavings(totalOf([site, { ...site, saved_ms: 60_000 }]), "hour")).toContain(
         "4.0 KiB and saved the origin 1,800 requests, or about 1 min of work.",
     );
+});
+
+test("the saved bytes are those of compression, deltas and images together", () => {
+    expect(savedTotal(siteWith({ requests: 0, views: 0, cached: 0 }))).toBe(321);
 });
 
 test("no savings are claimed if the cache added load", () => {

@@ -52,7 +52,7 @@ export interface SiteList {
     acme: boolean;
 }
 
-/** A cause of avoidable origin load, with suggested fixes. */
+/** A cause of avoidable origin load or bytes, with suggested fixes. */
 export interface Finding {
     id: string;
     site: string;
@@ -118,9 +118,18 @@ export interface Site extends Savings {
     site: string;
     pages: Pages;
     misses: number;
+    /** The bytes that visitors did not have to download, by what saved them. */
+    body_savings: { compression: number; deltas: number; images: number };
+    /** The offer to convert the site's images, if they are a large part of its bytes. */
+    image_advice?: Finding | null;
     hosts: readonly Host[];
     /** The traffic in equal intervals, oldest first. Only the busiest sites have a history. */
     history: readonly SitePoint[];
+}
+
+/** Returns all the bytes that a site's visitors did not have to download. */
+export function savedTotal({ body_savings: { compression, deltas, images } }: Site): number {
+    return compression + deltas + images;
 }
 
 /** A site's traffic during one interval. The times are totals for all requests. */

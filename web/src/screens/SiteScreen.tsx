@@ -23,6 +23,7 @@ import {
     type Measure,
     type Site,
     type SiteTraffic,
+    savedTotal,
     shareOf,
     sharePercent,
     shortNames,
@@ -283,6 +284,9 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                         <th scope="col" className="number wide-only">
                             Sent
                         </th>
+                        <th scope="col" className="number wide-only">
+                            Saved
+                        </th>
                         <th scope="col">Certificate</th>
                     </tr>
                 </thead>
@@ -300,6 +304,7 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                             <td className="number wide-only">{count(each.requests)}</td>
                             <td className="number wide-only">{count(each.errors)}</td>
                             <td className="number wide-only">{bytes(each.bytes)}</td>
+                            <td className="number wide-only">{bytes(savedTotal(each))}</td>
                             <td>
                                 <Certificate site={each} />
                             </td>

@@ -750,6 +750,35 @@ class NodeCommandsIT {
     }
 
     @Test
+    void statusShowsTheSavedBytesAndTheAdviceForImages() {
+        pages.put("/metrics.json", "{\"cache\":{\"requests\":3}}");
+        pages.put(
+                "/admin/traffic",
+                """
+                {"sites":[{"site":"a.example","hosts":[{}],"pages":{},"bytes":100,
+                  "body_savings":{"compression":1,"deltas":20,"images":300}},
+                  {"site":"b.example","hosts":[{}],"pages":{},"bytes":50,
+                  "body_savings":{"compression":4},"image_advice":{"title":"Many images",
+                  "fixes":[{"saving":"Smaller.","risk":"Lossy.","command":"set images=on"}]}}]}
+                """);
+        assertEquals(0, run("status"), err::toString);
+        assertThat(out.toString(UTF_8))
+                .startsWith(
+                        """
+                        No page views yet.
+                        Sent 150 B and saved 325 B: 5 B by compression, 20 B by deltas and 300 B by images.
+                        Site a.example: no page views
+                          Sent 100 B and saved 321 B: 1 B by compression, 20 B by deltas and 300 B by images.
+                        Site b.example: no page views
+                          Sent 50 B and saved 4 B: 4 B by compression, 0 B by deltas and 0 B by images.
+                          Many images. Smaller.
+                          Lossy.
+                            set images=on
+
+                        """);
+    }
+
+    @Test
     void statusShowsNoPercentageWhileOnlyCrawlersHaveVisited() {
         pages.put("/metrics.json", "{\"cache\":{\"requests\":3}}");
         pages.put(

@@ -1,14 +1,11 @@
 package io.neurocache.neuroctl.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.command.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,8 +29,6 @@ import picocli.CommandLine.Option;
         })
 public final class StatusCommand implements Action {
     private static final String HEADER = "ADDR,ROLE,LAG,HIT%,RPS,SLAB,UPTIME,VERSION";
-
-    private static final int MAX_SITES = 5;
 
     @Option(
             names = "--check",
@@ -138,37 +133,11 @@ public final class StatusCommand implements Action {
             return "";
         }
         try {
-            return describe(io.edge().lastDay());
+            return SiteSummary.of(io.edge().lastDay());
         } catch (IOException e) {
             // Do not fail the command, because the nodes' health matters more than the list of
             // sites.
             return "Sites: unknown (" + e.getMessage() + ")\n\n";
         }
-    }
-
-    private static String describe(AdminReply.Traffic traffic) {
-        if (traffic.sites().isEmpty()) {
-            return "";
-        }
-        var text = new StringBuilder(CachedShare.of(traffic.sites()).sentence());
-        if (!traffic.missingNodes().isEmpty()) {
-            text.append(" This excludes ").append(Output.nodes(traffic.missingNodes())).append('.');
-        }
-        text.append('\n');
-        var sites = traffic.sites().stream().filter(site -> !site.hosts().isEmpty()).toList();
-        for (AdminReply.SiteTraffic site : sites.stream().limit(MAX_SITES).toList()) {
-            text.append(site.site().equals("*") ? "Default site: " : "Site " + site.site() + ": ");
-            text.append(CachedShare.of(List.of(site)).cell()).append('\n');
-            AdminReply.Finding obstacle = site.pages().obstacle();
-            if (obstacle != null) {
-                text.append(
-                        "  Largest obstacle: "
-                                + Output.printable(obstacle.title())
-                                + ". Run neuroctl site list for the fix.\n");
-            }
-        }
-        return text
-                + (sites.size() > MAX_SITES ? "and " + (sites.size() - MAX_SITES) + " more\n" : "")
-                + "\n";
     }
 }

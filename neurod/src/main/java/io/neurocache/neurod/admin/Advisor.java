@@ -612,7 +612,8 @@ record Advisor(
                 && (!rule.source().isSite() || rule.show(RouteKey.IGNORE_QUERY).contains("!"));
     }
 
-    private Fix fix(String label, String saving, String risk, List<String> settings) {
+    /** Returns a fix that applies the settings to the whole site. */
+    Fix fix(String label, String saving, String risk, List<String> settings) {
         String name = site == null || isOnlySite ? "" : site.hosts().getFirst();
         return new Fix(
                 label,

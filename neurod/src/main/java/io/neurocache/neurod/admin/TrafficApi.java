@@ -176,14 +176,12 @@ record TrafficApi(
         for (String name : names) {
             boolean isCharted = charted.contains(name);
             SiteCounts total = (isCharted ? details : totals).total(name);
+            Advisor advisor = Advisor.forPages(configured.get(name), isOnlySite);
+            List<SampledRequest> sample = samples.getOrDefault(name, List.of());
             sites.add(
                     new SiteTraffic(
                             name,
-                            PageViews.of(
-                                    Advisor.forPages(configured.get(name), isOnlySite),
-                                    total.pages(),
-                                    samples.getOrDefault(name, List.of()),
-                                    causes()),
+                            PageViews.of(advisor, total.pages(), sample, causes()),
                             total.requests(),
                             total.cached(),
                             total.misses(),
@@ -193,6 +191,8 @@ record TrafficApi(
                             total.savedRequests(),
                             total.cachedBytes(),
                             traffic.savedMillis(name, Math.max(0, total.savedRequests())),
+                            total.savings(),
+                            ImageAdvice.of(advisor, sample, causes()),
                             describe(hosts.getOrDefault(name, List.of())),
                             isCharted ? details.points(name, period, now) : List.of()));
         }

@@ -109,7 +109,7 @@ class AdviceTest {
         var sample = sampler.read("", TrafficSampler.Window.HOUR, 4_096).under(routes).requests();
         Advisor advisor = Advisor.forPages(routes.sites().find("example.com"), true);
         return Objects.requireNonNull(
-                PageViews.of(advisor, sampler.pages(), sample, new Causes(this::report))
+                PageViews.of(advisor, sampler.total().pages(), sample, new Causes(this::report))
                         .obstacle());
     }
 

@@ -148,7 +148,7 @@ class FindingsTest {
         sampler.drain((_, _) -> {});
         return PageViews.of(
                 Advisor.forPages(routes.sites().find("shop.example"), routes.hasOneSite()),
-                sampler.pages(),
+                sampler.total().pages(),
                 sampler
                         .read("", TrafficSampler.Window.HOUR, 4_096)
                         .under(rig.edge().routes())
@@ -171,6 +171,7 @@ class FindingsTest {
                 each.agent(),
                 each.pageView(),
                 each.isPrivate(),
+                each.isUnconvertedImage(),
                 each.obstacle(),
                 each.status(),
                 each.source(),

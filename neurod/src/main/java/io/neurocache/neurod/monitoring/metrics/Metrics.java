@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.metrics;
 
+import java.util.TreeMap;
 import static io.neurocache.edge.model.exchange.Outcome.HITS;
 import static io.neurocache.edge.model.exchange.Outcome.MISSES;
 import static io.neurocache.edge.model.exchange.Outcome.OF_VISITORS;
@@ -53,6 +54,7 @@ final class Metrics {
         raft(section("raft"), section("kv"), section("lease"));
         pages(new Section(all, "pages", PREFIX + "page_"));
         requests(section("cache"), section("recent"));
+        savings(section("cache"));
         upstreams(section("cache"));
         tables();
         storage(section("storage"));
@@ -165,6 +167,19 @@ final class Metrics {
                 "Page views that did not wait for the application, because a node's cache had the"
                         + " page.",
                 s -> s.pages.cached());
+    }
+
+    private static void savings(Section cache) {
+        cache.counter(
+                "saved_bytes{by}",
+                "Body bytes that visitors did not have to download, by what saved them:"
+                        + " compression, deltas or images.",
+                s ->
+                        new TreeMap<>(
+                                Map.of(
+                                        "compression", s.savings.compression(),
+                                        "deltas", s.savings.deltas(),
+                                        "images", s.savings.images())));
     }
 
     private static void requests(Section cache, Section recent) {

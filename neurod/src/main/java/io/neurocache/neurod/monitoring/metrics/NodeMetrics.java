@@ -12,7 +12,6 @@ import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.CollectionSchedule.Demand;
-import io.neurocache.neurod.monitoring.traffic.PageCounts;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import io.neurocache.neurod.prediction.PredictionService;
@@ -86,7 +85,7 @@ public final class NodeMetrics implements AutoCloseable {
                         parts.addresses);
         this.history =
                 new MetricsHistory(data.resolve("metrics-history"), parts.raft.status().node());
-        this.sites = new SiteHistory(data.resolve("site-history"));
+        this.sites = new SiteHistory(data);
     }
 
     public Parts parts() {
@@ -107,10 +106,10 @@ public final class NodeMetrics implements AutoCloseable {
         return sites;
     }
 
-    /** Returns the requests for pages that have ended since the node started. */
-    PageCounts pages() {
+    /** Returns the counts of all sites' requests that have ended since the node started. */
+    SiteCounts siteTotal() {
         updateSites();
-        return parts.traffic.pages();
+        return parts.traffic.total();
     }
 
     private synchronized void updateSites() {

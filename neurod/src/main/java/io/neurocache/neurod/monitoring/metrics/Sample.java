@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.metrics;
 
+import io.neurocache.cluster.admin.BodySavings;
+import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.base.Histogram;
 import io.neurocache.base.Tally;
 import io.neurocache.cluster.protocol.NodeStatus;
@@ -63,6 +65,7 @@ final class Sample {
     final HealthMonitor health;
     final MetricsHistory.Recent lastMinutes;
     final PageCounts pages;
+    final BodySavings savings;
     final Edge edge;
     final ServerCounters server;
     final SlabStats slab;
@@ -90,7 +93,9 @@ final class Sample {
         parts = node.parts();
         health = node.health();
         lastMinutes = node.history().recent(System.currentTimeMillis());
-        pages = node.pages();
+        SiteCounts sites = node.siteTotal();
+        pages = sites.pages();
+        savings = sites.savings();
         edge = parts.edge();
         server = edge.serverCounters();
         slab = edge.storage();

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.traffic;
 
+import io.neurocache.edge.http.rules.ImageRules;
+import io.neurocache.edge.model.config.RouteKey;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.netty.util.NetUtil;
@@ -36,6 +38,8 @@ import java.util.function.ToLongFunction;
  *     same way.
  * @param isPrivate whether the request missed and was signed in or on a route that bypasses the
  *     cache
+ * @param isUnconvertedImage whether the response is an image that the {@code images} setting could
+ *     have made smaller, on a route that does not have that setting
  * @param reason the lowercase name of the {@link MissReason} if the request reached an origin, or
  *     an empty string otherwise
  * @param originMicros the time that the request spent waiting for an origin
@@ -51,6 +55,7 @@ public record SampledRequest(
         String agent,
         PageView pageView,
         boolean isPrivate,
+        boolean isUnconvertedImage,
         Obstacle obstacle,
         int status,
         Outcome source,
@@ -103,6 +108,7 @@ public record SampledRequest(
                 shown(Objects.requireNonNullElse(request.fields().first("User-Agent"), "")),
                 PageView.of(record),
                 kind != Kind.CACHE && route != null && isPrivate(request, route),
+                route != null && isUnconvertedImage(record, route),
                 isFromDisk ? Obstacle.NONE : record.obstacle(),
                 record.status(),
                 record.source(),
@@ -116,6 +122,16 @@ public record SampledRequest(
         Fields counted =
                 route.storePolicy().keyFields().removeFrom(route.filterCookies(request.fields()));
         return !route.isCached() || Credentials.find(counted) != null;
+    }
+
+    private static boolean isUnconvertedImage(RequestRecord record, Route route) {
+        return record.isJpegOrPng()
+                && record.status() == 200
+                && record.source() != Outcome.PASS
+                && record.bodyBytes() >= ImageRules.MIN_BYTES
+                && record.bodyBytes() <= ImageRules.MAX_BYTES
+                && route.find(RouteKey.IMAGES) == null
+                && ImageRules.mayGetCopy(record.request().fields());
     }
 
     /** Returns how long a client waited until it received the response headers or disconnected. */
@@ -174,6 +190,7 @@ public record SampledRequest(
                 agent,
                 nextView,
                 isPrivate,
+                isUnconvertedImage,
                 obstacle,
                 status,
                 source,

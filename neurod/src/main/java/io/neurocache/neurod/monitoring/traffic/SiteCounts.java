@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.traffic;
 
+import io.neurocache.cluster.admin.BodySavings;
+import java.util.Objects;
 import io.neurocache.edge.client.OriginWork;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import java.util.Arrays;
@@ -19,6 +21,7 @@ import java.util.Arrays;
  *     counts as zero.
  * @param origin the requests that the site's origins received
  * @param pages the client requests that were for pages
+ * @param savings the bytes that clients did not have to download
  */
 public record SiteCounts(
         long requests,
@@ -29,20 +32,26 @@ public record SiteCounts(
         long cachedBytes,
         long waitMicros,
         OriginWork origin,
-        PageCounts pages) {
+        PageCounts pages,
+        BodySavings savings) {
     /** The length of the array that {@link #columns} returns. */
     public static final int COLUMNS = 13;
 
     /** The counts for an interval without any traffic. */
     public static final SiteCounts NONE = of(new OriginWork(0, 0, 0));
 
+    public SiteCounts {
+        // A node of an older release does not report its savings.
+        savings = Objects.requireNonNullElse(savings, BodySavings.NONE);
+    }
+
     /** Returns counts that consist only of origin requests. */
     public static SiteCounts of(OriginWork origin) {
-        return new SiteCounts(0, 0, 0, 0, 0, 0, 0, origin, PageCounts.NONE);
+        return new SiteCounts(0, 0, 0, 0, 0, 0, 0, origin, PageCounts.NONE, BodySavings.NONE);
     }
 
     /** Returns counts that consist only of client requests of one kind. */
-    static SiteCounts of(Kind kind, long requests, long bytes, long waitMicros, PageCounts pages) {
+    static SiteCounts of(Kind kind, long requests, long bytes, long waitMicros, PageCounts pages, BodySavings savings) {
         return new SiteCounts(
                 requests,
                 kind == Kind.CACHE ? requests : 0,
@@ -52,18 +61,19 @@ public record SiteCounts(
                 kind == Kind.CACHE ? bytes : 0,
                 waitMicros,
                 NONE.origin,
-                pages);
+                pages,
+                savings);
     }
 
     /** Converts an array from {@link #columns} back to counts. */
-    public static SiteCounts ofColumns(long[] row) {
+    public static SiteCounts ofColumns(long[] row, BodySavings savings) {
         var origin = new OriginWork(row[7], row[8], row[9]);
         var pages = new PageCounts(row[10], row[11], row[12]);
         return new SiteCounts(
-                row[0], row[1], row[2], row[3], row[4], row[5], row[6], origin, pages);
+                row[0], row[1], row[2], row[3], row[4], row[5], row[6], origin, pages, savings);
     }
 
-    /** Returns the counts as a new array, in the order in which they are stored on disk. */
+    /** Returns all counts but the savings as a new array, in their order on disk. */
     public long[] columns() {
         return new long[] {
             requests,
@@ -87,7 +97,7 @@ public record SiteCounts(
         long[] sum = columns();
         long[] more = other.columns();
         Arrays.setAll(sum, i -> sum[i] + more[i]);
-        return ofColumns(sum);
+        return ofColumns(sum, savings.plus(other.savings));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.traffic;
 
+import io.neurocache.cluster.admin.BodySavings;
+import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * {@value #PERIOD_REQUESTS} requests.
  *
  * <p>This class is thread-safe, and reading the traffic never blocks an event loop. For a hit that
- * is not sampled, the only overhead is classifying it, updating up to three striped counters and
+ * is not sampled, the only overhead is classifying it, updating up to four striped counters and
  * generating a random number.
  */
 public final class TrafficSampler implements ResponseListener {
@@ -57,8 +59,8 @@ public final class TrafficSampler implements ResponseListener {
 
     private long seconds;
 
-    /** The pages of all sites, up to the last drain. This field is guarded by {@code this}. */
-    private PageCounts pages = PageCounts.NONE;
+    /** The counts of all sites, up to the last drain. This field is guarded by {@code this}. */
+    private SiteCounts total = SiteCounts.NONE;
 
     /**
      * The time spans for which traffic can be read. Only periods that lie entirely within the
@@ -121,6 +123,9 @@ public final class TrafficSampler implements ResponseListener {
         private final LongAdder pagesByPrograms = new LongAdder();
         private final LongAdder viewsCached = new LongAdder();
         private final LongAdder viewsWaited = new LongAdder();
+        private final LongAdder savedByCompression = new LongAdder();
+        private final LongAdder savedByDeltas = new LongAdder();
+        private final LongAdder savedByImages = new LongAdder();
         private final AtomicReferenceArray<@Nullable SampledRequest> slots;
 
         /**
@@ -134,6 +139,7 @@ public final class TrafficSampler implements ResponseListener {
         private long drainedBytes;
         private long drainedMicros;
         private PageCounts drainedPages = PageCounts.NONE;
+        private BodySavings drainedSavings = BodySavings.NONE;
 
         Reservoir(Kind kind, int size) {
             this.kind = kind;
@@ -142,6 +148,9 @@ public final class TrafficSampler implements ResponseListener {
 
         void add(String site, RequestRecord request) {
             bytes.add(request.bodyBytes());
+            addUnlessZero(savedByCompression, request.savedBytes(Saving.COMPRESSION));
+            addUnlessZero(savedByDeltas, request.savedBytes(Saving.DELTA));
+            addUnlessZero(savedByImages, request.savedBytes(Saving.IMAGE));
             if (request.source() != Outcome.HIT) {
                 waitMicros.add(SampledRequest.waitMicros(request));
             }
@@ -167,6 +176,12 @@ public final class TrafficSampler implements ResponseListener {
             }
         }
 
+        private static void addUnlessZero(LongAdder counter, long amount) {
+            if (amount != 0) {
+                counter.add(amount);
+            }
+        }
+
         void drain(String site, BiConsumer<String, SiteCounts> sink) {
             long newRequests = requests.sum() - drainedRequests;
             if (newRequests > 0) {
@@ -174,10 +189,12 @@ public final class TrafficSampler implements ResponseListener {
                 long newMicros = waitMicros.sum() - drainedMicros;
                 PageCounts newPages = pages().minus(drainedPages);
                 drainedPages = drainedPages.plus(newPages);
+                BodySavings newSavings = savings().minus(drainedSavings);
+                drainedSavings = drainedSavings.plus(newSavings);
                 drainedRequests += newRequests;
                 drainedBytes += newBytes;
                 drainedMicros += newMicros;
-                sink.accept(site, SiteCounts.of(kind, newRequests, newBytes, newMicros, newPages));
+                sink.accept(site, SiteCounts.of(kind, newRequests, newBytes, newMicros, newPages, newSavings));
             }
         }
 
@@ -185,6 +202,11 @@ public final class TrafficSampler implements ResponseListener {
             long cached = viewsCached.sum();
             long views = cached + viewsWaited.sum();
             return new PageCounts(views + pagesByPrograms.sum(), views, cached);
+        }
+
+        private BodySavings savings() {
+            return new BodySavings(
+                    savedByCompression.sum(), savedByDeltas.sum(), savedByImages.sum());
         }
 
         Part read(String site) {
@@ -232,7 +254,7 @@ public final class TrafficSampler implements ResponseListener {
      */
     public synchronized void drain(BiConsumer<String, SiteCounts> sink) {
         BiConsumer<String, SiteCounts> counting =
-                sink.andThen((_, counts) -> pages = pages.plus(counts.pages()));
+                sink.andThen((_, counts) -> total = total.plus(counts));
         for (Minute minute : List.of(previous, current)) {
             minute.sites.forEach((site, reservoirs) -> {
                 for (Reservoir reservoir : reservoirs) {
@@ -242,9 +264,9 @@ public final class TrafficSampler implements ResponseListener {
         }
     }
 
-    /** Returns the pages of all sites that {@link #drain} has reported since the node started. */
-    public synchronized PageCounts pages() {
-        return pages;
+    /** Returns the sum of the counts that {@link #drain} has reported since the node started. */
+    public synchronized SiteCounts total() {
+        return total;
     }
 
     /** Starts a new sample if the current minute has ended. Call this method once a second. */

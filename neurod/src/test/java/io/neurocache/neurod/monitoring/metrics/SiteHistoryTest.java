@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.metrics;
 
+import io.neurocache.cluster.admin.BodySavings;
+import io.neurocache.edge.model.config.Routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.neurod.monitoring.metrics.SiteHistory.Interval;
@@ -20,16 +22,16 @@ class SiteHistoryTest {
 
     /** Every column has a different value, and the bytes do not fit in 32 bits. */
     private static final SiteCounts COUNTS =
-            SiteCounts.ofColumns(new long[] {1, 2, 3, 4, 5L << 40, 6, 7, 8, 9, 10, 13, 12, 11});
+            SiteCounts.ofColumns(new long[] {1, 2, 3, 4, 5L << 40, 6, 7, 8, 9, 10, 13, 12, 11}, new BodySavings(14, 15, 16L << 40));
 
     @TempDir Path folder;
 
     private Path file() {
-        return folder.resolve("history");
+        return folder.resolve("site-history");
     }
 
     private SiteHistory saved() {
-        SiteHistory history = new SiteHistory(file());
+        SiteHistory history = new SiteHistory(folder);
         history.add(SITE, NOW, COUNTS);
         history.save();
         return history;
@@ -38,13 +40,13 @@ class SiteHistoryTest {
     @ParameterizedTest
     @EnumSource
     void eachPeriodSurvivesARestartAndForgetsOlderTraffic(Period period) {
-        SiteHistory earlier = new SiteHistory(file());
+        SiteHistory earlier = new SiteHistory(folder);
         for (long age = 2L * period.rows; age >= 0; age--) {
             earlier.add(SITE, NOW - age * period.step, COUNTS);
         }
         earlier.save();
 
-        SiteHistory later = new SiteHistory(file());
+        SiteHistory later = new SiteHistory(folder);
         assertThat(later.intervals(SITE, period, NOW))
                 .extracting(Interval::counts)
                 .hasSize(period.rows)
@@ -60,14 +62,22 @@ class SiteHistoryTest {
         byte[] intact = Files.readAllBytes(file());
         for (int i = 0; i < intact.length; i++) {
             Files.write(file(), Arrays.copyOf(intact, i));
-            assertThat(new SiteHistory(file()).sites()).isEmpty();
+            assertThat(new SiteHistory(folder).sites()).isEmpty();
 
             byte[] changed = intact.clone();
             changed[i] ^= 0x10;
             Files.write(file(), changed);
-            assertThat(new SiteHistory(file()).total(SITE, Period.DAY, NOW).counts())
+            assertThat(new SiteHistory(folder).total(SITE, Period.DAY, NOW).counts())
                     .isIn(SiteCounts.NONE, COUNTS);
         }
+    }
+
+    @Test
+    void aDirectoryWithoutSavingsKeepsItsOtherCounts() throws IOException {
+        saved();
+        Files.delete(folder.resolve("site-savings"));
+        assertThat(new SiteHistory(folder).total(SITE, Period.DAY, NOW).counts())
+                .isEqualTo(SiteCounts.ofColumns(COUNTS.columns(), BodySavings.NONE));
     }
 
     @Test
@@ -88,18 +98,18 @@ class SiteHistoryTest {
         Files.delete(file());
         history.save();
         assertThat(history.failure()).isEmpty();
-        assertThat(new SiteHistory(file()).sites()).containsExactly(SITE);
+        assertThat(new SiteHistory(folder).sites()).containsExactly(SITE);
     }
 
     @Test
     void theLongestIdleSiteMakesRoomForANewSite() {
-        SiteHistory history = new SiteHistory(file());
-        for (int i = 0; i < SiteHistory.MAX_SITES; i++) {
+        SiteHistory history = new SiteHistory(folder);
+        for (int i = 0; i < Routes.MAX_SITES; i++) {
             history.add(SITE, NOW, COUNTS);
             history.add(i + "." + SITE, NOW, COUNTS);
         }
-        assertThat(history.sites()).hasSize(SiteHistory.MAX_SITES).doesNotContain("0." + SITE);
+        assertThat(history.sites()).hasSize(Routes.MAX_SITES).doesNotContain("0." + SITE);
         assertThat(history.total(SITE, Period.DAY, NOW).counts().requests())
-                .isEqualTo(SiteHistory.MAX_SITES);
+                .isEqualTo(Routes.MAX_SITES);
     }
 }

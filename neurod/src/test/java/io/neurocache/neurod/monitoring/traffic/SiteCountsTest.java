@@ -1,5 +1,9 @@
 package io.neurocache.neurod.monitoring.traffic;
 
+import io.neurocache.cluster.admin.BodySavings;
+import io.neurocache.cluster.admin.AdminJson;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.client.OriginWork;
@@ -34,7 +38,18 @@ class SiteCountsTest {
                         0,
                         0,
                         new OriginWork(sent, failed, 0),
-                        PageCounts.NONE);
+                        PageCounts.NONE,
+ BodySavings.NONE);
         assertThat(counts.savedRequests()).as(rule).isEqualTo(saved);
+    }
+
+    @Test
+    void aNodeThatReportsNoSavingsAddsNone() throws IOException {
+        String json = "{\"requests\":2,\"origin\":{},\"pages\":{}}";
+        var saved = new BodySavings(1, 2, 3);
+        SiteCounts own = SiteCounts.ofColumns(SiteCounts.NONE.columns(), saved);
+        assertThat(AdminJson.read(json, SiteCounts.class).plus(own))
+                .extracting(SiteCounts::requests, SiteCounts::savings)
+                .containsExactly(2L, saved);
     }
 }

@@ -312,7 +312,7 @@ class TrafficSamplerTest {
             sampler.drain((_, _) -> {});
             sampler.advance(MINUTES.toNanos(minute));
         }
-        assertEquals(new PageCounts(3 * 7_010, 3 * 2_010, 3 * 2_007), sampler.pages());
+        assertEquals(new PageCounts(3 * 7_010, 3 * 2_010, 3 * 2_007), sampler.total().pages());
     }
 
     @Test

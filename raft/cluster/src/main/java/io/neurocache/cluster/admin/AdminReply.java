@@ -1,5 +1,6 @@
 package io.neurocache.cluster.admin;
 
+import java.util.Objects;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.ArrayList;
@@ -179,6 +180,9 @@ public interface AdminReply {
      * @param savedBytes the number of bytes that were served from the cache
      * @param savedMs an estimate of how long the origin would have taken to serve the saved
      *     requests, or 0 if unknown
+     * @param bodySavings the bytes that visitors did not have to download
+     * @param imageAdvice the offer to convert the site's images, or null if there is none. It comes
+     *     from the same sample as the top lists.
      * @param history the traffic in each interval of the window, oldest first, or an empty list if
      *     it was not requested for this site
      */
@@ -194,8 +198,15 @@ public interface AdminReply {
             long savedRequests,
             long savedBytes,
             long savedMs,
+            BodySavings bodySavings,
+            @Nullable Finding imageAdvice,
             List<Site> hosts,
-            List<SitePoint> history) {}
+            List<SitePoint> history) {
+        public SiteTraffic {
+            // A node of an older release does not report its savings.
+            bodySavings = Objects.requireNonNullElse(bodySavings, BodySavings.NONE);
+        }
+    }
 
     /**
      * How many of a site's page views came from the cache.
@@ -404,7 +415,7 @@ public interface AdminReply {
     record AuditedPage(String url, long responses, String text) {}
 
     /**
-     * A reason why requests go to an origin instead of being served from the cache.
+     * A cause of avoidable origin requests or bytes, and what to do about it.
      *
      * @param id an identifier that stays the same for as long as the cause persists
      * @param url the URL that is most affected
