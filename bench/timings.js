@@ -6,7 +6,8 @@ addEventListener("load", async () => {
     const paints = await new Promise((resolve) =>
         new PerformanceObserver(resolve).observe({ type: "largest-contentful-paint", buffered: true }));
     const [page] = performance.getEntriesByType("navigation");
-    const files = [page, ...performance.getEntriesByType("resource")];
+    const files = [page, ...performance.getEntriesByType("resource")].filter((file) =>
+        file.name.startsWith(location.origin + "/"));
     const largest = paints.getEntries().at(-1);
     const report = {
         first: performance.getEntriesByName("first-contentful-paint")[0].startTime,

@@ -18,7 +18,9 @@ export function SavedBytes({ site, period }: { site: Site; period: string }) {
     return (
         <div className="saved-bytes" data-testid="saved-bytes">
             <dl>
-                <div title={`The bytes that visitors did not have to download in the last ${period}`}>
+                <div
+                    title={`The bytes that visitors did not have to download in the last ${period}`}
+                >
                     <dt>Bytes saved</dt>
                     <dd className="total">{bytes(savedTotal(site))}</dd>
                 </div>
