@@ -209,11 +209,6 @@ public final class ResponseStore implements AutoCloseable {
         return adopt(slab.acquire(key));
     }
 
-    /** Like {@link #acquire}, but looks up the response by its {@linkplain ObjectRef#id ID}. */
-    public @Nullable ObjectRef acquireById(int id) {
-        return adopt(slab.acquireById(id));
-    }
-
     /**
      * Visits each object's slab key and the time when it was written, in milliseconds since the
      * Unix epoch. This method may block on disk I/O.
@@ -435,6 +430,23 @@ public final class ResponseStore implements AutoCloseable {
                 sink.write(buffer, 0, count);
             }
         }
+    }
+
+    /** Returns the part of a stored body that holds a copy. This method may block on disk I/O. */
+    byte[] read(long handle, StoredHead copy) {
+        long stored = slab.bodyLength(handle);
+        byte[] bytes = new byte[(int) copy.bodyLength(stored)];
+        long skip = copy.bodyOffset(stored);
+        for (int i = 0, at = 0; at < bytes.length; i++) {
+            int extentBytes = slab.extentLength(handle, i);
+            if (skip < extentBytes) {
+                int length = (int) Math.min(bytes.length - at, extentBytes - skip);
+                slab.buffer(slab.extentOffset(handle, i) + skip, length).get(bytes, at, length);
+                at += length;
+            }
+            skip = Math.max(0, skip - extentBytes);
+        }
+        return bytes;
     }
 
     /** See {@link ObjectRef#startOfBodyIfLoaded}. */
