@@ -62,12 +62,6 @@ public final class EndedResponse extends RequestRecord {
         return this;
     }
 
-    /** Marks the response as a JPEG or PNG image. */
-    public EndedResponse image() {
-        media = MediaKind.JPEG_OR_PNG;
-        return this;
-    }
-
     public EndedResponse saved(Saving by, long bytes) {
         addSaving(by, bytes);
         return this;

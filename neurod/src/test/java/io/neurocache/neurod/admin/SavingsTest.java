@@ -1,5 +1,15 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.TestCopies;
+import io.neurocache.edge.testing.EndedResponse;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Saving;
+import io.neurocache.edge.model.environment.ImageConverter.Result.Converted;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.admin.AdminReply.Finding;
@@ -33,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SavingsTest {
     private static final int BODY_BYTES = 100_000;
     private static final String[] GZIP = {"Accept-Encoding", "gzip"};
+    private static final String[] BROTLI = {"Accept-Encoding", "gzip, br"};
     private static final String[] IMAGE = {"Sec-Fetch-Dest", "image", "Accept", "image/avif"};
 
     @TempDir Path folder;
@@ -40,27 +51,30 @@ class SavingsTest {
     private final TrafficSampler sampler = new TrafficSampler(0);
     private volatile String cacheControl = "max-age=60";
 
-    /** The origin takes a response's media type from the path. */
-    private final FakeOrigin origin =
-            FakeOrigin.inMemory(
-                    FakeOrigin.each((request, with) ->
-                            with.send(
-                                    FakeOrigin.lines(
-                                            "HTTP/1.1 200 OK",
-                                            "Cache-Control: " + cacheControl,
-                                            "Content-Type: " + request.target().substring(1),
-                                            "ETag: W/\"1\"",
-                                            "Content-Length: " + BODY_BYTES,
-                                            "",
-                                            "0123456789".repeat(BODY_BYTES / 10)))));
-
-    private String text = "sites:\n  - hosts: '*'\n    origin: " + origin.address() + "\n";
+    private volatile String body = "0123456789".repeat(BODY_BYTES / 10);
+    private volatile String coding = "";
+    private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
+    private String text = "trusted-proxies: 127.0.0.1\nsites:\n  - hosts: '*'\n    origin: " + origin.address() + "\n";
     private VirtualEdge rig;
 
     @BeforeEach
     void start() throws Exception {
         var observers = new EdgeObservers(Unobserved.CACHE, Unobserved.EVICTIONS, _ -> {}, sampler);
         rig = VirtualEdge.startObserved(folder, parse(), observers);
+    }
+
+    /** Sends the body with the media type that the path begins with. */
+    private void respond(Conversation.Request request, Conversation with) throws IOException {
+        String type = request.target().replaceFirst("/(\\w+/\\w+).*", "$1");
+        with.send(
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        coding + "Cache-Control: " + cacheControl,
+                        "Content-Type: " + type,
+                        "ETag: W/\"1\"",
+                        "Content-Length: " + body.length(),
+                        "",
+                        body));
     }
 
     private Routes parse() throws Exception {
@@ -76,7 +90,10 @@ class SavingsTest {
 
     /** Sends a request, and returns the length of the response's body. */
     private int send(String method, String target, String... fields) throws IOException {
-        int length = rig.begin(method, target, "", fields).bytes().body().length;
+        String[] all =
+                Stream.concat(Stream.of("X-Forwarded-Proto", "https"), Stream.of(fields))
+                        .toArray(String[]::new);
+        int length = rig.begin(method, target, "", all).bytes().body().length;
         rig.settle();
         return length;
     }
@@ -90,6 +107,15 @@ class SavingsTest {
     private BodySavings savings() {
         sampler.drain((_, _) -> {});
         return sampler.total().savings();
+    }
+
+    /** Returns the length of a response's body, and checks what it has saved. */
+    private int assertSaves(IntFunction<BodySavings> byLength, String target, String... fields)
+            throws IOException {
+        BodySavings before = savings();
+        int length = send("GET", target, fields);
+        assertThat(savings().minus(before)).isEqualTo(byLength.apply(length));
+        return length;
     }
 
     private @Nullable Finding advice() {
@@ -110,12 +136,53 @@ class SavingsTest {
     @ValueSource(strings = {"max-age=60", "no-store"})
     void compressionSavesTheDifferenceToTheOriginsBody(String lifetime) throws IOException {
         cacheControl = lifetime;
-        long saved = 0;
         for (int i = 0; i < 3; i++) {
-            saved += BODY_BYTES - send("GET", "/text/css", GZIP);
-            assertThat(savings()).isEqualTo(new BodySavings(saved, 0, 0));
+            int sent = assertSaves(n -> new BodySavings(BODY_BYTES - n, 0, 0), "/text/css", GZIP);
+            assertThat(sent).isLessThan(BODY_BYTES / 10);
         }
-        assertThat(saved).isGreaterThan(2 * BODY_BYTES);
+    }
+
+    @Test
+    void brotliSavesAgainstTheOriginsGzipAndADeltaAgainstBrotli() throws IOException {
+        String old = TestCopies.script(1, 40_000);
+        String path = "/text/javascript/index-Cq7TzL2a.js";
+        coding = "Content-Encoding: gzip\r\nVary: Accept-Encoding\r\n";
+        body = TestCopies.gzip(old);
+        repeat(3, "/text/javascript/index-B4x9QmZk.js", BROTLI);
+        body = TestCopies.gzip(old + "release(2)");
+        repeat(3, path, BROTLI);
+        int stored = body.length();
+
+        assertSaves(_ -> BodySavings.NONE, path, GZIP);
+        int brotli = assertSaves(n -> new BodySavings(stored - n, 0, 0), path, BROTLI);
+        String[] returning = {
+            "Accept-Encoding", "gzip, br, dcb",
+            "Sec-Fetch-Site", "same-origin",
+            "Available-Dictionary", TestCopies.offer(old)
+        };
+        int delta = assertSaves(n -> new BodySavings(stored - brotli, brotli - n, 0), path, returning);
+        assertThat(brotli).isLessThan(stored);
+        assertThat(delta).isLessThan(200);
+    }
+
+    @Test
+    void aConvertedImageSavesAgainstItsOriginal() throws Exception {
+        set("images=on");
+        rig.edge().convertImagesWith((_, _) -> new Converted(ByteBuffer.allocate(10), Duration.ZERO));
+        body = TestCopies.png(body);
+        repeat(2, "/image/png", IMAGE);
+
+        assertSaves(_ -> new BodySavings(0, 0, body.length() - 10), "/image/png", IMAGE);
+        assertSaves(_ -> BodySavings.NONE, "/image/png");
+    }
+
+    @Test
+    void anAbortedResponseSavesNothing() {
+        var route = rig.edge().routes().all().getFirst().route();
+        var response = EndedResponse.of(Outcome.HIT, 200, route).saved(Saving.DELTA, 5);
+        sampler.responseEnded(response);
+        sampler.responseEnded(response.aborted("the client is too slow"));
+        assertThat(savings()).isEqualTo(new BodySavings(0, 5, 0));
     }
 
     @Test
