@@ -99,6 +99,27 @@ for (const screen of ["overview", "sites"]) {
     });
 }
 
+test("the sites page shows the saved bytes, and offers to convert images", async ({
+    page,
+    cluster,
+    node,
+}) => {
+    const saved = page.getByTestId("saved-bytes");
+    cluster.origin.bodyBytes = 300 << 10;
+    await node.visit("/site.css", { more: { "accept-encoding": "gzip" } });
+    await node.visit("/photo.png", { more: { accept: "image/avif", "sec-fetch-dest": "image" } });
+    await page.goto("/ui/sites");
+    await expect(saved).toContainText(/Compression29\d\sKiB/);
+    await expect(saved).toContainText(/lossy.*neuroctl site set images=on/);
+    await expectAccessible(page, ".saved-bytes");
+
+    await button(page, "Convert images").click();
+    await button(page, "Apply").click();
+    await expect(page.getByRole("dialog")).toContainText("Applied.");
+    await button(page, "Close").click();
+    await expect(saved).not.toContainText("lossy");
+});
+
 test("a fix does not overwrite a change made since its preview", async ({
     page,
     node,

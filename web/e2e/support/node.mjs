@@ -88,12 +88,16 @@ export class NodeClient {
     }
 
     /** Requests a page of a site, and returns the last response. `fetch` cannot choose the host. */
-    async visit(path, { times = 1, host = SITE, client = "198.51.100.4", agent = BROWSER } = {}) {
+    async visit(
+        path,
+        { times = 1, host = SITE, client = "198.51.100.4", agent = BROWSER, more } = {},
+    ) {
         const headers = {
             host,
             accept: "text/html",
             "x-forwarded-proto": "https",
             "x-forwarded-for": client,
+            ...more,
         };
         if (agent !== "") headers["user-agent"] = agent;
         let response;

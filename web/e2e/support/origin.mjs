@@ -9,6 +9,7 @@ const PRIVATE = { "cache-control": "no-store" };
 const PAGES = {
     "/cart": [200, { "cache-control": "max-age=60", "set-cookie": "session=1" }],
     "/site.css": [200, { ...SHARED, "content-type": "text/css" }],
+    "/photo.png": [200, { ...SHARED, "content-type": "image/png" }],
     "/search": [200, PRIVATE],
     "/wp-login.php": [404, PRIVATE],
 };

@@ -49,7 +49,7 @@ class SavingsTest {
     @TempDir Path folder;
 
     private final TrafficSampler sampler = new TrafficSampler(0);
-    private volatile String cacheControl = "max-age=60";
+    private volatile String cacheControl = "max-age=86400";
 
     private volatile String body = "0123456789".repeat(BODY_BYTES / 10);
     private volatile String coding = "";
