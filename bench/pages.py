@@ -71,7 +71,11 @@ def load(reports: Reports, visit: Visit, target: Target) -> Report:
         if visit.earlier_page:
             shutil.copytree(visit.earlier_profile(target), profile, ignore=shutil.ignore_patterns("Singleton*"),
                             dirs_exist_ok=True)
-        report = reports.visit(target, Path(profile), visit.page)
+        return reports.visit(target, Path(profile), visit.page)
+
+
+def time_visit(reports: Reports, visit: Visit, target: Target) -> Report:
+    report = load(reports, visit, target)
     if visit.page in PAGES and not report["largestUrl"].endswith(f"/{MAIN_IMAGE}"):
         sys.exit(f"{target}, {visit.page}: the largest paint was not the main image: {report}")
     return report
@@ -135,7 +139,7 @@ def compare_pages(options: argparse.Namespace, cleanup: ExitStack) -> None:
     reports = cleanup.enter_context(Reports())
     warm_up(reports, targets, visits(options), paths)
     for shape, visit in itertools.product(options.links, visits(options)):
-        print_visits(f"{visit.title}, {shape}", measure(options, shape, visit.targets(targets), partial(load, reports, visit)))
+        print_visits(f"{visit.title}, {shape}", measure(options, shape, visit.targets(targets), partial(time_visit, reports, visit)))
 
 
 def main() -> None:

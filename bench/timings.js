@@ -1,7 +1,9 @@
 // Reports how a page has loaded. pages.py puts this script into the page, and replaces REPORT_URL.
 addEventListener("load", async () => {
     await document.fonts.ready;
-    // The last image is painted a moment after the load event.
+    // The last image is painted a moment after the load event, and later on a busy machine.
+    await Promise.all([...document.images].filter((image) => image.complete).map((image) => image.decode()));
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
     await new Promise((resolve) => setTimeout(resolve, 500));
     const paints = await new Promise((resolve) =>
         new PerformanceObserver(resolve).observe({ type: "largest-contentful-paint", buffered: true }));
