@@ -1,12 +1,15 @@
 // Reports how a page has loaded. pages.py puts this script into the page, and replaces REPORT_URL.
 addEventListener("load", async () => {
     await document.fonts.ready;
-    // The last image is painted a moment after the load event.
+    // The last image is painted a moment after the load event, and later on a busy machine.
+    await Promise.all([...document.images].filter((image) => image.complete).map((image) => image.decode()));
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
     await new Promise((resolve) => setTimeout(resolve, 500));
     const paints = await new Promise((resolve) =>
         new PerformanceObserver(resolve).observe({ type: "largest-contentful-paint", buffered: true }));
     const [page] = performance.getEntriesByType("navigation");
-    const files = [page, ...performance.getEntriesByType("resource")];
+    const files = [page, ...performance.getEntriesByType("resource")].filter((file) =>
+        file.name.startsWith(location.origin + "/"));
     const largest = paints.getEntries().at(-1);
     const report = {
         first: performance.getEntriesByName("first-contentful-paint")[0].startTime,
