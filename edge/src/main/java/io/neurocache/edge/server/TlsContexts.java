@@ -2,7 +2,6 @@ package io.neurocache.edge.server;
 
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.codec.http3.Http3;
-import io.netty.handler.codec.quic.BoringSSLContextOption;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
@@ -51,13 +50,6 @@ record TlsContexts(
         SslContext own,
         @Nullable HostMap<SslContext> sites,
         @Nullable QuicSslContext quic) {
-
-    /**
-     * The key exchange groups for QUIC. They are listed explicitly because the library's defaults
-     * omit X25519MLKEM768, which protects recorded traffic from future quantum computers. That
-     * group is already enabled by default for TLS over TCP.
-     */
-    private static final String[] QUIC_GROUPS = {"X25519MLKEM768", "X25519", "P-256", "P-384"};
 
     private static final String[] HTTP = {
         ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1
@@ -160,8 +152,7 @@ record TlsContexts(
             throws SSLException {
         return QuicSslContextBuilder.forServer(keys(certificate), null)
                 .trustManager(new RejectingTrustManager())
-                .applicationProtocols(Http3.supportedApplicationProtocols())
-                .option(BoringSSLContextOption.GROUPS, QUIC_GROUPS);
+                .applicationProtocols(Http3.supportedApplicationProtocols());
     }
 
     private static AuthorityTrust clientTrust(List<X509Certificate> authorities)

@@ -469,7 +469,7 @@ final class Http3LimitsIT {
     @Test
     void aFailedHandshakeDoesNotDelayTheDrain() throws Exception {
         try (TestServer server = server();
-                AutoCloseable _ = Http3RawClient.connectRejected(server.secure("/"), "P-521")) {
+                AutoCloseable _ = Http3RawClient.connectRejected(server.secure("/"), "MLKEM1024")) {
             TestServer.await(
                     "its end", () -> server.server.counters().rejected.of(RejectReason.TLS) > 0);
             assertTrue(server.server.drain(TestTimeouts.WAIT));
