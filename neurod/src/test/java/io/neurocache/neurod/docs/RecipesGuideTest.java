@@ -1,5 +1,6 @@
 package io.neurocache.neurod.docs;
 
+import tools.jackson.databind.ObjectMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.neurod.common.config.EchoSite;
@@ -63,6 +64,23 @@ class RecipesGuideTest {
             assertThat(preflight.field("Access-Control-Allow-Methods")).contains("POST");
             assertThat(site.send("POST", "/api", "Origin: " + origin).received("Origin"))
                     .isEqualTo(origin);
+        }
+    }
+
+    @Test
+    void cachedPagesNameRulesThatPrefetchNoLinkWithAQuery() throws Exception {
+        try (EchoSite site = EchoSite.ofPage(folder, "guides/recipes.md", "store.example")) {
+            site.responds(200, PUBLIC);
+            site.store("/blog/a");
+            Response page = site.get("/blog/a", "Sec-Purpose: prefetch");
+            assertThat(page.isHit()).isTrue();
+            assertThat(page.field("Speculation-Rules")).isEqualTo("\"/speculation-rules.json\"");
+
+            Response rules = site.get("/speculation-rules.json");
+            assertThat(rules.field("Content-Type")).isEqualTo("application/speculationrules+json");
+            assertThat(new ObjectMapper().readTree(rules.body()).at("/prefetch/0/where/href_matches"))
+                    .isNotEmpty()
+                    .allMatch(pattern -> pattern.get("search").asString().isEmpty());
         }
     }
 
