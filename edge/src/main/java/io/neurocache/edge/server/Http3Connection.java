@@ -1,5 +1,7 @@
 package io.neurocache.edge.server;
 
+import io.netty.handler.codec.http3.Http3UnknownFrame;
+import java.util.concurrent.TimeUnit;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -42,10 +44,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An instance is created when the first packet arrives, and becomes active once the handshake is
  * complete.
+ *
+ * <p>Access rules and limits apply to the address that opened the connection. If the client {@link
+ * QuicRoute moves} to another IP address, the connection therefore accepts no further requests. Its
+ * GOAWAY names the first request that has not run, so that the client can safely repeat even a POST
+ * on a new connection.
  */
 final class Http3Connection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http3Connection.class);
-    private static final int STREAM_ID_STEP = 4;
+
+    /** The distance between the IDs of a client's request streams, which start at 0. */
+    static final int STREAM_ID_STEP = 4;
+
     private static final long MAX_STREAM_ID = (1L << 62) - STREAM_ID_STEP;
 
     /**
@@ -83,17 +93,24 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final ClientConnection client;
     private final FrequencyLimit floodLimit;
     private final ResponseOrder order = new ResponseOrder();
+    private final Http3Priorities priorities;
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
     private final Http3Turns turns;
     private final QuicPacketSize packetSize;
+    private final QuicRoute route;
     private final ReadingTime reading = new ReadingTime(System.nanoTime());
     private final Set<RequestStream> activeStreams = new HashSet<>();
     private final long openedNanos = System.nanoTime();
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
-    private boolean hasSentGoAway;
     private boolean draining;
+
+    /** The ID that the last GOAWAY has named. Streams with this ID or a higher one are ignored. */
+    private long goAwayId = Long.MAX_VALUE;
+
+    /** The earliest time at which to close the connection after its client has moved. */
+    private long closeAfterMoveNanos;
 
     /**
      * Sets up a new connection.
@@ -109,8 +126,10 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         this.serverContext = serverContext;
         this.floodLimit =
                 new FrequencyLimit(serverContext.options.floodClock(), this::closeForFlooding);
+        this.priorities = new Http3Priorities(floodLimit, this::closeAsMalformed);
         this.channel = channel;
         this.packetSize = new QuicPacketSize(channel);
+        this.route = QuicRoute.of(channel);
         this.credit = new QuicStreamCredit(internals, channel);
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         Share share =
@@ -151,13 +170,23 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void opened(QuicStreamChannel stream) {
+        route.detectMove();
+        if (stream.streamId() >= goAwayId) {
+            // The client cancels the stream when it gets the GOAWAY. A reset could overtake that
+            // frame, and a browser would take it for a failure of HTTP/3.
+            stream.config().setAutoRead(false);
+            buffers.streamAbandoned();
+            return;
+        }
         var request =
                 new Http3RequestStream(client, floodLimit, order, stream, buffers, reading, turns);
         activeStreams.add(request);
+        priorities.opened(stream.streamId(), request.place);
         nextStreamId = Math.max(nextStreamId, stream.streamId() + STREAM_ID_STEP);
         stream.closeFuture()
                 .addListener(_ -> {
                     activeStreams.remove(request);
+                    priorities.closed(stream.streamId());
                     lastBusyNanos = System.nanoTime();
                     credit.closed(stream.streamId());
                 });
@@ -174,23 +203,30 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
      */
     private void announceDrain() {
         if (nextStreamId > 0) {
-            goAway();
+            goAway(MAX_STREAM_ID);
         }
     }
 
-    private void goAway() {
+    private void goAway(long firstRejectedId) {
         QuicStreamChannel control = Http3.getLocalControlStream(channel);
-        if (control != null && !hasSentGoAway) {
-            hasSentGoAway = true;
+        if (control != null && firstRejectedId < goAwayId) {
+            goAwayId = firstRejectedId;
             // By default, the QUIC library would send every prioritized response first.
             var _ = control.updatePriority(new QuicStreamPriority(0, false));
-            var _ = control.writeAndFlush(new DefaultHttp3GoAwayFrame(MAX_STREAM_ID));
+            var _ = control.writeAndFlush(new DefaultHttp3GoAwayFrame(firstRejectedId));
         }
     }
 
     private void closeForFlooding() {
         client.count(RejectReason.MALFORMED);
         shed(ClientConnection.FLOODING);
+    }
+
+    private void closeAsMalformed(Http3ErrorCode error) {
+        if (channel.isOpen()) {
+            client.count(RejectReason.MALFORMED);
+            end(error);
+        }
     }
 
     private void shed(String cause) {
@@ -202,12 +238,23 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         var _ = channel.close(true, error.code(), Unpooled.EMPTY_BUFFER);
     }
 
-    /** Counts the frames on the client's control stream toward the flood limit. */
+    /**
+     * Applies the priority updates on the client's control stream, and counts all other frames
+     * toward the flood limit.
+     */
     private final class ControlFrames extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object frame) {
-            ReferenceCountUtil.release(frame);
-            floodLimit.count();
+            try {
+                if (frame instanceof Http3UnknownFrame unknown
+                        && unknown.type() == Http3Priorities.PRIORITY_UPDATE) {
+                    priorities.update(unknown.content());
+                } else {
+                    floodLimit.count();
+                }
+            } finally {
+                ReferenceCountUtil.release(frame);
+            }
         }
 
         @Override
@@ -305,6 +352,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             announceDrain();
         } else if (event == ServerContext.Drain.EVENT && !draining) {
             startDraining();
+        } else if (event == QuicRoute.Moved.EVENT) {
+            moved();
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
             // Close the channel now, because Netty would keep it open until the idle timeout.
             client.count(RejectReason.TLS);
@@ -327,8 +376,41 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             var _ = channel.close();
             return;
         }
-        goAway();
+        goAway(MAX_STREAM_ID);
         lastBusyNanos = System.nanoTime();
+    }
+
+    private void moved() {
+        goAway(nextStreamId);
+        closeAfterMoveNanos = System.nanoTime() + TAIL_NANOS;
+        awaitUnsafeRequests(System.nanoTime());
+        // The next sweep could be too late, because a download can keep the GOAWAY from being sent.
+        Runnable check = () -> closeIfAbandoned(System.nanoTime());
+        long delayNanos = QuicRoute.REORDERING_NANOS + TAIL_NANOS / 10;
+        var _ = channel.eventLoop().schedule(check, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Keeps the connection of a client that has moved open while a response to an unsafe request
+     * can still reach it. Browsers repeat any request whose connection closes before its response
+     * has begun. The response may begin just before the next sweep, and needs time to arrive.
+     */
+    private void awaitUnsafeRequests(long nowNanos) {
+        if (!route.hasExceededAllowance()
+                && activeStreams.stream().anyMatch(RequestStream::isUnsafeAndUnanswered)) {
+            long sweepNanos = serverContext.timeouts.sweepPeriod().toNanos();
+            closeAfterMoveNanos = nowNanos + sweepNanos + TAIL_NANOS;
+        }
+    }
+
+    private void closeIfAbandoned(long nowNanos) {
+        if (channel.isActive() && route.isAbandoned(nowNanos)) {
+            awaitUnsafeRequests(nowNanos);
+            if (nowNanos - closeAfterMoveNanos >= 0) {
+                route.allowClose();
+                end(Http3ErrorCode.H3_NO_ERROR);
+            }
+        }
     }
 
     @Override
@@ -339,6 +421,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     private void sweep(long nowNanos) {
         checkIdle(nowNanos);
+        closeIfAbandoned(nowNanos);
         buffers.measure(nowNanos);
         packetSize.check();
         credit.check();

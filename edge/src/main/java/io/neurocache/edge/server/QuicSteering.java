@@ -39,7 +39,7 @@ final class QuicSteering {
      * datagrams are dropped, because Netty's reply could be larger than the datagram and enable
      * amplification attacks.
      */
-    private static final int MIN_INITIAL_BYTES = 1_200;
+    static final int MIN_INITIAL_BYTES = 1_200;
 
     private final int firstTag = ThreadLocalRandom.current().nextInt();
     final List<Socket> sockets;
@@ -55,13 +55,17 @@ final class QuicSteering {
     static ByteBuf destinationId(DatagramPacket datagram) {
         ByteBuf packet = datagram.content();
         int start = packet.readerIndex();
-        boolean isLong =
-                packet.readableBytes() >= LONG_HEADER_ID_OFFSET && packet.getByte(start) < 0;
+        boolean isLong = hasLongHeader(packet);
         int from = start + (isLong ? LONG_HEADER_ID_OFFSET : 1);
         int length = isLong ? packet.getUnsignedByte(from - 1) : Quic.MAX_CONN_ID_LEN;
         return from + length > packet.writerIndex()
                 ? Unpooled.EMPTY_BUFFER
                 : packet.slice(from, length);
+    }
+
+    static boolean hasLongHeader(ByteBuf packet) {
+        return packet.readableBytes() >= LONG_HEADER_ID_OFFSET
+                && packet.getByte(packet.readerIndex()) < 0;
     }
 
     /**

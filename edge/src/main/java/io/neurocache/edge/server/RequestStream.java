@@ -334,6 +334,11 @@ abstract class RequestStream extends DeadlineCheck {
         }
     }
 
+    /** Returns whether a request that is not safe to repeat is still waiting for its response. */
+    boolean isUnsafeAndUnanswered() {
+        return exchange != null && !exchange.request().isSafe() && !exchange.headSent();
+    }
+
     void writable() {
         if (exchange != null) {
             exchange.writable();

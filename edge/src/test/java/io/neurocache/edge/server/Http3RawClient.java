@@ -1,5 +1,7 @@
 package io.neurocache.edge.server;
 
+import io.netty.handler.codec.http3.Http3GoAwayFrame;
+import java.util.HexFormat;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -118,6 +120,18 @@ public final class Http3RawClient implements AutoCloseable {
                 new Http3ClientConnectionHandler(null, null, null, settings, false), uri, "X25519");
     }
 
+    /** Connects, and reports the stream ID of each GOAWAY that the server sends. */
+    static Http3RawClient connectWatchingGoAway(URI uri, Consumer<Long> ids) throws Exception {
+        var control =
+                Handlers.onRead(frame -> {
+                    if (frame instanceof Http3GoAwayFrame goAway) {
+                        ids.accept(goAway.id());
+                    }
+                });
+        return connectWith(
+                new Http3ClientConnectionHandler(control, null, null, null, true), uri, "X25519");
+    }
+
     private static Http3RawClient connectWith(
             Http3ClientConnectionHandler codec, URI uri, String... groups) throws Exception {
         Channel socket = socket(new PacketFilter(Integer.MAX_VALUE), groups);
@@ -227,6 +241,23 @@ public final class Http3RawClient implements AutoCloseable {
         return response.text;
     }
 
+    /** Sends a POST without a body, and returns its response without waiting for it. */
+    CompletableFuture<String> postLater(String path) throws Exception {
+        Answer response = new Answer();
+        var end = new DefaultHttp3DataFrame(Unpooled.EMPTY_BUFFER);
+        var _ = writeLast(open(request("POST", path, response)), end);
+        return response.text;
+    }
+
+    /** Sends raw bytes on the control stream. */
+    void sendControl(String hex) throws InterruptedException {
+        Objects.requireNonNull(Http3.getLocalControlStream(connection))
+                .pipeline()
+                .firstContext()
+                .writeAndFlush(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)))
+                .await();
+    }
+
     /** Sends some GET requests without waiting for their responses. Returns this client. */
     Http3RawClient getAtOnce(String path, int count) throws Exception {
         for (int sent = 0; sent < count; sent++) {
@@ -243,6 +274,12 @@ public final class Http3RawClient implements AutoCloseable {
      */
     void sendTogether(List<String[]> sections, BiConsumer<Integer, Integer> received)
             throws Exception {
+        startTogether(sections, received).get(TestTimeouts.SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Works like {@link #sendTogether}, but does not wait for the responses. */
+    CompletableFuture<Void> startTogether(
+            List<String[]> sections, BiConsumer<Integer, Integer> received) throws Exception {
         List<Answer> responses = new ArrayList<>();
         for (int i = 0; i < sections.size(); i++) {
             int index = i;
@@ -258,9 +295,8 @@ public final class Http3RawClient implements AutoCloseable {
             QuicStreamChannel stream = open(QuicStreamType.BIDIRECTIONAL, responses.getLast());
             var _ = writeLast(open(stream), frame(sections.get(i)));
         }
-        for (Answer response : responses) {
-            response.text.get(TestTimeouts.SECONDS, TimeUnit.SECONDS);
-        }
+        return CompletableFuture.allOf(
+                responses.stream().map(each -> each.text).toArray(CompletableFuture<?>[]::new));
     }
 
     /** Sends a GET request. Returns the body of the response, followed by its trailers. */

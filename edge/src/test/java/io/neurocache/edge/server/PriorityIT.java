@@ -1,5 +1,7 @@
 package io.neurocache.edge.server;
 
+import java.util.concurrent.TimeUnit;
+import io.neurocache.testing.TestTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
@@ -214,6 +216,85 @@ final class PriorityIT {
                                 path),
                         Stream.of(more))
                 .toArray(String[]::new);
+    }
+
+    @Nested
+    @Tag("long")
+    final class OverHttp3 {
+        private static final String PRIORITY_UPDATE = "800f0700";
+
+        /** A frame that gives a test's second request the priority {@code u=0}. */
+        private static final String SECOND_IS_URGENT = PRIORITY_UPDATE + "05" + "4008" + "753d30";
+
+        private Http3RawClient client;
+
+        /** Connects, and lets the client open its control stream during a first request. */
+        @BeforeEach
+        void connect() throws Exception {
+            client = Http3RawClient.connect(server.secure("/"), "X25519");
+            client.get("/first");
+        }
+
+        @AfterEach
+        void disconnect() {
+            client.close();
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void priorityUpdateChangesTheOrder(boolean precedesItsRequest) throws Exception {
+            if (precedesItsRequest) {
+                client.sendControl(SECOND_IS_URGENT);
+            }
+            var files =
+                    client.startTogether(
+                            List.of(held(file("u=1"), 3), held(file("u=2"), 3)),
+                            (index, bytes) -> parts.add(new Part(index, bytes)));
+            // This round trip shows that the server has opened both streams.
+            client.get("/opened");
+            if (!precedesItsRequest) {
+                client.sendControl(SECOND_IS_URGENT);
+            }
+
+            client.sendTogether(List.<String[]>of(held(get("/start"), 3)), (_, _) -> {});
+            files.get(TestTimeouts.SECONDS, TimeUnit.SECONDS);
+
+            assertThat(othersBefore(1)).isLessThan(FEW_BYTES);
+        }
+
+        /** The payloads have no stream ID, half of one, and that of a unidirectional stream. */
+        @ParameterizedTest
+        @ValueSource(strings = {"00", "0141", "0102"})
+        void anInvalidPriorityUpdateClosesTheConnection(String lengthAndPayload) throws Exception {
+            client.sendControl(PRIORITY_UPDATE + lengthAndPayload);
+
+            awaitRejection();
+        }
+
+        @Test
+        void aFloodOfPriorityUpdatesClosesTheConnection() throws Exception {
+            server.stopFloodClock();
+
+            client.sendControl(SECOND_IS_URGENT.repeat(2 * FrequencyLimit.BURST));
+
+            awaitRejection();
+        }
+
+        @Test
+        void scrollingThroughAGalleryIsNoFlood() throws Exception {
+            server.stopFloodClock();
+            for (int image = 0; image < FrequencyLimit.BURST / 4; image++) {
+                client.sendControl(SECOND_IS_URGENT.repeat(12));
+                client.get("/bytes/10");
+            }
+
+            assertThat(server.server.counters().rejected.of(RejectReason.MALFORMED)).isZero();
+        }
+
+        private void awaitRejection() {
+            TestServer.await("the end", () -> !client.connection.isActive());
+            assertThat(server.server.counters().rejected.of(RejectReason.MALFORMED)).isOne();
+        }
     }
 
     @Nested

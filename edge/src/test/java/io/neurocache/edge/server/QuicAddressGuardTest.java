@@ -1,5 +1,9 @@
 package io.neurocache.edge.server;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,10 +31,14 @@ import org.junit.jupiter.api.Test;
 /** Tests what happens to a QUIC connection when the address of its client changes. */
 @Tag("long")
 class QuicAddressGuardTest {
+    private static final InetSocketAddress ELSEWHERE =
+            new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 3);
+
     private final QuicPair pair = new QuicPair();
     private QuicChannel client;
     private Ends stream;
     private long nanos;
+    private int moves;
 
     @BeforeEach
     void connect() {
@@ -39,6 +47,14 @@ class QuicAddressGuardTest {
         ChannelPipeline socket = pair.serverSocket.pipeline();
         socket.addFirst(new QuicAddressGuard(socket.last(), () -> nanos));
         stream = pair.open(client, frame(false));
+        var counter =
+                new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                        moves += event == QuicRoute.Moved.EVENT ? 1 : 0;
+                    }
+                };
+        stream.server().parent().pipeline().addFirst(counter);
     }
 
     @AfterEach
@@ -76,11 +92,7 @@ class QuicAddressGuardTest {
     @Test
     void packetsSentDuringAReadGoToTheNewPort() {
         QuicChannel connection = stream.server().parent();
-        connection
-                .config()
-                .setOption(
-                        QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
-                        SegmentedDatagramPacket::new);
+        useSegments();
         stream.server()
                 .pipeline()
                 .addLast(
@@ -99,18 +111,84 @@ class QuicAddressGuardTest {
     }
 
     @Test
-    void anotherIpAddressIsIgnoredAfterAPortChange() {
+    void aNewIpAddressGetsCopiesOfThePacketsToTheCurrentPort() {
         changePort(3);
         pair.open(client, frame(true));
-        InetSocketAddress genuine = pair.visibleClient;
-        pair.visibleClient = new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 3);
+        InetSocketAddress old = pair.visibleClient;
 
-        var _ = stream.client().writeAndFlush(frame(true));
-        pair.deliverToServer();
+        sendFrom(ELSEWHERE);
         var _ = stream.server().writeAndFlush(frame(true));
 
-        assertThat(stream.server().isInputShutdown()).isFalse();
-        assertThat(recipients()).containsOnly(genuine);
+        assertThat(bytesTo(ELSEWHERE)).isPositive().isEqualTo(bytesTo(old));
+        assertThat(moves).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewIpAddressGetsNoMoreThanItsAllowance(boolean isSegmented) {
+        if (isSegmented) {
+            useSegments();
+        }
+        InetSocketAddress old = pair.visibleClient;
+
+        int sentBytes = sendFrom(ELSEWHERE);
+        var _ = stream.server().writeAndFlush(Unpooled.wrappedBuffer(new byte[10_000]));
+
+        assertThat(bytesTo(old)).isGreaterThan(10_000);
+        assertThat(bytesTo(ELSEWHERE)).isBetween(2_400, 3_600 + 3 * sentBytes);
+        assertThat(route().hasExceededAllowance()).isTrue();
+    }
+
+    @Test
+    void aClientCannotPassItsAllowanceOnToAThirdAddress() {
+        var victim = new InetSocketAddress(InetAddress.ofLiteral("192.0.2.2"), 3);
+        sendFrom(ELSEWHERE);
+
+        sendFrom(victim);
+        var _ = stream.server().writeAndFlush(frame(true));
+
+        assertThat(bytesTo(victim)).isZero();
+    }
+
+    @Test
+    void aConnectionIsAbandonedOnceItsOldAddressHasFallenSilent() {
+        sendFrom(ELSEWHERE);
+
+        assertThat(route().isAbandoned(QuicRoute.REORDERING_NANOS - 1)).isFalse();
+        assertThat(route().isAbandoned(QuicRoute.REORDERING_NANOS)).isTrue();
+    }
+
+    @Test
+    void aCopyThatOvertakesItsOriginalDoesNotEndADownload() {
+        DatagramPacket copy = copyOfNextPacket();
+        pair.serverSocket.writeInbound(new DatagramPacket(copy.content(), copy.recipient(), ELSEWHERE));
+        pair.exchange();
+
+        var _ = stream.server().writeAndFlush(Unpooled.wrappedBuffer(new byte[100_000]));
+        var _ = stream.server().writeAndFlush(frame(true));
+        pair.exchange();
+
+        assertThat(stream.client().isInputShutdown()).isTrue();
+        assertThat(route().isAbandoned(TimeUnit.HOURS.toNanos(1))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplayOrForgeryFromAnotherIpAddressChangesNothing(boolean isReplay) {
+        DatagramPacket copy = copyOfNextPacket();
+        if (isReplay) {
+            pair.exchange();
+        } else {
+            int last = copy.content().writerIndex() - 1;
+            copy.content().setByte(last, ~copy.content().getByte(last));
+        }
+
+        pair.serverSocket.writeInbound(new DatagramPacket(copy.content(), copy.recipient(), ELSEWHERE));
+        var _ = stream.server().writeAndFlush(frame(true));
+
+        assertThat(recipients()).containsOnly(pair.visibleClient);
+        assertThat(moves).isZero();
+        assertThat(route().isAbandoned(TimeUnit.HOURS.toNanos(1))).isFalse();
     }
 
     @Test
@@ -132,8 +210,7 @@ class QuicAddressGuardTest {
 
     @Test
     void aReplayFromAnotherPortDoesNotRedirectResponses() {
-        var _ = stream.client().writeAndFlush(frame(true));
-        var copy = ((DatagramPacket) pair.clientSocket.outboundMessages().element()).copy();
+        DatagramPacket copy = copyOfNextPacket();
         pair.exchange();
         var forged = new InetSocketAddress(pair.visibleClient.getAddress(), 3);
 
@@ -142,6 +219,43 @@ class QuicAddressGuardTest {
         var _ = stream.server().writeAndFlush(frame(true));
 
         assertThat(recipients()).containsOnly(pair.visibleClient);
+    }
+
+    private void useSegments() {
+        stream.server()
+                .parent()
+                .config()
+                .setOption(
+                        QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
+                        SegmentedDatagramPacket::new);
+    }
+
+    private QuicRoute route() {
+        return QuicRoute.of(stream.server().parent());
+    }
+
+    /** Makes the client send a packet, and returns a copy of it before it is delivered. */
+    private DatagramPacket copyOfNextPacket() {
+        var _ = stream.client().writeAndFlush(frame(false));
+        return ((DatagramPacket) pair.clientSocket.outboundMessages().element()).copy();
+    }
+
+    /** Delivers a packet of the client from an address, and returns its size. */
+    private int sendFrom(InetSocketAddress address) {
+        pair.visibleClient = address;
+        var _ = stream.client().writeAndFlush(frame(false));
+        var packet = (DatagramPacket) pair.clientSocket.outboundMessages().element();
+        int bytes = packet.content().readableBytes();
+        pair.deliverToServer();
+        return bytes;
+    }
+
+    private int bytesTo(InetSocketAddress address) {
+        return pair.serverSocket.outboundMessages().stream()
+                .map(DatagramPacket.class::cast)
+                .filter(sent -> sent.recipient().equals(address))
+                .mapToInt(sent -> sent.content().readableBytes())
+                .sum();
     }
 
     private void changePort(int port) {

@@ -1,5 +1,8 @@
 package io.neurocache.edge.server;
 
+import java.util.function.BooleanSupplier;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -36,10 +39,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Tests which event loop serves an HTTP/3 connection, and which clients get a Retry packet. */
+/**
+ * Tests which event loop serves an HTTP/3 connection, what happens when its client's address
+ * changes, and which clients get a Retry packet.
+ */
 @Tag("long")
 final class QuicListenerIT {
     private static final String GROUP = "X25519";
+
+    /** Only Linux offers a second loopback address by default. */
+    private static final InetAddress OTHER_IP = InetAddress.ofLiteral("127.0.0.2");
 
     private final Set<String> threads = ConcurrentHashMap.newKeySet();
 
@@ -114,17 +123,81 @@ final class QuicListenerIT {
         }
     }
 
-    /** Only Linux offers a second loopback address by default. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void aForgedSenderCannotRedirectADownload() throws Exception {
         try (TestServer server = server(1);
                 Router router = new Router(server.server.address());
                 Http3RawClient client = Http3RawClient.connect(router.uri(), GROUP)) {
-            client.get("/before");
-            router.replayFrom(InetAddress.ofLiteral("127.0.0.2"));
+            // A copy can overtake its original, which would make the server reject a new request.
+            router.replayFrom(OTHER_IP, () -> server.handler.handled.get() > 0);
             assertThat(client.get("/bytes/300000").length()).isEqualTo(300_000);
-            assertThat(router.victimBytes).hasValue(0);
+            router.assertNoAmplification();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPostFromANewAddressRunsOnlyOnANewConnection() throws Exception {
+        List<Long> goAways = new CopyOnWriteArrayList<>();
+        try (TestServer server = server(2);
+                Router router = new Router(server.server.address())) {
+            try (var client = Http3RawClient.connectWatchingGoAway(router.uri(), goAways::add)) {
+                client.get("/before");
+                router.changeAddress(OTHER_IP);
+                CompletableFuture<String> rejected = client.postLater("/remote");
+
+                TestServer.await("the end of the request", rejected::isDone);
+                assertThat(rejected).isCompletedExceptionally();
+                assertThat(goAways).containsExactly((long) Http3Connection.STREAM_ID_STEP);
+                assertThat(server.handler.handled).hasValue(1);
+            }
+            assertThat(Http3RawClient.post(router.uri().resolve("/remote"), new byte[1]))
+                    .startsWith("127.0.0.2:");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPostFromTheOldAddressGetsItsResponseAtTheNewOne() throws Exception {
+        var goAway = new CompletableFuture<Long>();
+        try (TestServer server = server(1);
+                Router router = new Router(server.server.address());
+                var client = Http3RawClient.connectWatchingGoAway(router.uri(), goAway::complete)) {
+            CompletableFuture<String> running = client.postLater("/held");
+            TestServer.await("the POST", () -> server.handler.heldCount() == 1);
+            router.changeAddress(OTHER_IP);
+            client.request("/after");
+            TestServer.await("the GOAWAY", goAway::isDone);
+
+            Channel connection = server.handler.heldConnection();
+            DeadlineSweeper sweeper =
+                    ((BaseExchange) server.handler.heldExchange())
+                            .client
+                            .server()
+                            .sweeper(connection.eventLoop());
+            long laterNanos = System.nanoTime() + 3 * QuicRoute.REORDERING_NANOS;
+            connection.eventLoop().submit(() -> sweeper.sweep(laterNanos)).sync();
+            server.handler.release();
+
+            assertThat(running.get(1, TimeUnit.MINUTES)).isEqualTo("released");
+            assertThat(server.handler.handled).hasValue(1);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aDownloadEndsSoonAndDoesNotFloodANewAddress() throws Exception {
+        try (TestServer server = server(1);
+                Router router = new Router(server.server.address());
+                Http3RawClient client = Http3RawClient.connect(router.uri(), GROUP)) {
+            client.getAtOnce("/bytes/1000000000", 1);
+            TestServer.await("the download", () -> server.handler.bytesPassed.get() > 100_000);
+            router.changeAddress(OTHER_IP);
+            client.request("/after");
+
+            TestServer.await("the end", () -> !client.connection.isActive());
+            router.assertNoAmplification();
         }
     }
 
@@ -167,13 +240,15 @@ final class QuicListenerIT {
         private static final int RETRY = 0xf0;
 
         final AtomicInteger retries = new AtomicInteger();
-        final AtomicInteger victimBytes = new AtomicInteger();
+        private final AtomicInteger otherIpSent = new AtomicInteger();
+        private final AtomicInteger otherIpReceived = new AtomicInteger();
         private final EventLoopGroup loop =
                 new EventLoops(1, () -> "router", NioIoHandler.newFactory());
         private final InetSocketAddress server;
         private final Channel inside;
         private volatile Channel outside;
         private volatile @Nullable Channel victim;
+        private volatile BooleanSupplier isReplaying = () -> false;
         private InetSocketAddress client;
 
         Router(InetSocketAddress server) {
@@ -196,29 +271,57 @@ final class QuicListenerIT {
             outside = socket(this::toClient);
         }
 
+        /** Moves to another IP address. Packets to the old one are lost. */
+        void changeAddress(InetAddress address) {
+            Channel old = outside;
+            outside =
+                    socket(
+                            address,
+                            datagram -> {
+                                otherIpReceived.addAndGet(datagram.content().readableBytes());
+                                toClient(datagram);
+                            });
+            old.close().syncUninterruptibly();
+        }
+
         /**
-         * Repeats every further datagram from a victim's address. The victim's packets are passed
+         * Repeats datagrams from a victim's address while a condition holds. The victim's packets are passed
          * on to the client, which imitates an attacker who acknowledges packets without seeing
          * them.
          */
-        void replayFrom(InetAddress address) {
+        void replayFrom(InetAddress address, BooleanSupplier condition) {
+            isReplaying = condition;
             victim =
                     socket(
                             address,
                             datagram -> {
-                                victimBytes.addAndGet(datagram.content().readableBytes());
+                                otherIpReceived.addAndGet(datagram.content().readableBytes());
                                 toClient(datagram);
                             });
         }
 
         void toServer(ByteBuf packet) {
-            var _ = outside.writeAndFlush(new DatagramPacket(packet.retainedDuplicate(), server));
+            send(outside, packet.retainedDuplicate());
             Channel forged = victim;
-            if (forged == null) {
-                packet.release();
+            if (forged != null && isReplaying.getAsBoolean()) {
+                send(forged, packet);
             } else {
-                var _ = forged.writeAndFlush(new DatagramPacket(packet, server));
+                packet.release();
             }
+        }
+
+        private void send(Channel from, ByteBuf packet) {
+            if (from.localAddress() instanceof InetSocketAddress own
+                    && own.getAddress().equals(OTHER_IP)) {
+                otherIpSent.addAndGet(packet.readableBytes());
+            }
+            var _ = from.writeAndFlush(new DatagramPacket(packet, server));
+        }
+
+        /** Asserts the limit of RFC 9000 §8, apart from what one forged handshake could draw. */
+        void assertNoAmplification() {
+            assertThat(otherIpReceived.get())
+                    .isLessThanOrEqualTo(3 * (otherIpSent.get() + 1_200) + QuicRoute.CLOSE_BYTES);
         }
 
         private void toClient(DatagramPacket datagram) {
