@@ -20,7 +20,9 @@ final class Http3Priorities {
     private final FrequencyLimit floodLimit;
     private final Consumer<Http3ErrorCode> onMalformed;
 
-    /** The places of the open streams by ID. The limit on concurrent streams bounds their number. */
+    /**
+     * The places of the open streams by ID. The limit on concurrent streams bounds their number.
+     */
     private final Map<Long, ResponseOrder.Place> places = new HashMap<>();
 
     /** A client may update a priority before it has opened any stream. */

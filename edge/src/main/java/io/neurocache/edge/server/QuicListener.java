@@ -104,8 +104,9 @@ record QuicListener(
     /** The kind of traffic that a listener is tuned for. */
     enum Profile {
         /**
-         * Many short connections over unknown paths, which use small packets and CUBIC. Netty does
-         * not pace packets, so the bursts of BBR would overflow a path's short queues.
+         * Many short connections over unknown paths, which use small packets and CUBIC. The bursts
+         * of unpaced BBR overflow a path's short queues, and Netty's pacing depends on timers,
+         * which run late on a busy node.
          */
         VISITORS,
 

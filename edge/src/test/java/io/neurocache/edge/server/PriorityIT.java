@@ -1,7 +1,5 @@
 package io.neurocache.edge.server;
 
-import java.util.concurrent.TimeUnit;
-import io.neurocache.testing.TestTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
@@ -11,6 +9,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

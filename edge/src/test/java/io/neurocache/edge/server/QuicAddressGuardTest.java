@@ -1,13 +1,11 @@
 package io.neurocache.edge.server;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.unix.SegmentedDatagramPacket;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens to a QUIC connection when the address of its client changes. */
 @Tag("long")
@@ -161,7 +161,8 @@ class QuicAddressGuardTest {
     @Test
     void aCopyThatOvertakesItsOriginalDoesNotEndADownload() {
         DatagramPacket copy = copyOfNextPacket();
-        pair.serverSocket.writeInbound(new DatagramPacket(copy.content(), copy.recipient(), ELSEWHERE));
+        pair.serverSocket.writeInbound(
+                new DatagramPacket(copy.content(), copy.recipient(), ELSEWHERE));
         pair.exchange();
 
         var _ = stream.server().writeAndFlush(Unpooled.wrappedBuffer(new byte[100_000]));
@@ -183,7 +184,8 @@ class QuicAddressGuardTest {
             copy.content().setByte(last, ~copy.content().getByte(last));
         }
 
-        pair.serverSocket.writeInbound(new DatagramPacket(copy.content(), copy.recipient(), ELSEWHERE));
+        pair.serverSocket.writeInbound(
+                new DatagramPacket(copy.content(), copy.recipient(), ELSEWHERE));
         var _ = stream.server().writeAndFlush(frame(true));
 
         assertThat(recipients()).containsOnly(pair.visibleClient);

@@ -1,8 +1,5 @@
 package io.neurocache.edge.server;
 
-import java.util.function.BooleanSupplier;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -26,12 +23,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -285,9 +285,9 @@ final class QuicListenerIT {
         }
 
         /**
-         * Repeats datagrams from a victim's address while a condition holds. The victim's packets are passed
-         * on to the client, which imitates an attacker who acknowledges packets without seeing
-         * them.
+         * Repeats datagrams from a victim's address while a condition holds. The victim's packets
+         * are passed on to the client, which imitates an attacker who acknowledges packets without
+         * seeing them.
          */
         void replayFrom(InetAddress address, BooleanSupplier condition) {
             isReplaying = condition;

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.docs;
 
-import tools.jackson.databind.ObjectMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.neurod.common.config.EchoSite;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the configurations in docs/guides/recipes.md and docs/guides/build-cache.md. */
 @Tag("long")
@@ -78,7 +78,10 @@ class RecipesGuideTest {
 
             Response rules = site.get("/speculation-rules.json");
             assertThat(rules.field("Content-Type")).isEqualTo("application/speculationrules+json");
-            assertThat(new ObjectMapper().readTree(rules.body()).at("/prefetch/0/where/href_matches"))
+            assertThat(
+                            new ObjectMapper()
+                                    .readTree(rules.body())
+                                    .at("/prefetch/0/where/href_matches"))
                     .isNotEmpty()
                     .allMatch(pattern -> pattern.get("search").asString().isEmpty());
         }
