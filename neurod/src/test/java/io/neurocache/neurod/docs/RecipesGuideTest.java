@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the configurations in docs/guides/recipes.md and docs/guides/build-cache.md. */
 @Tag("long")
@@ -63,6 +64,26 @@ class RecipesGuideTest {
             assertThat(preflight.field("Access-Control-Allow-Methods")).contains("POST");
             assertThat(site.send("POST", "/api", "Origin: " + origin).received("Origin"))
                     .isEqualTo(origin);
+        }
+    }
+
+    @Test
+    void cachedPagesNameRulesThatPrefetchNoLinkWithAQuery() throws Exception {
+        try (EchoSite site = EchoSite.ofPage(folder, "guides/recipes.md", "store.example")) {
+            site.responds(200, PUBLIC);
+            site.store("/blog/a");
+            Response page = site.get("/blog/a", "Sec-Purpose: prefetch");
+            assertThat(page.isHit()).isTrue();
+            assertThat(page.field("Speculation-Rules")).isEqualTo("\"/speculation-rules.json\"");
+
+            Response rules = site.get("/speculation-rules.json");
+            assertThat(rules.field("Content-Type")).isEqualTo("application/speculationrules+json");
+            assertThat(
+                            new ObjectMapper()
+                                    .readTree(rules.body())
+                                    .at("/prefetch/0/where/href_matches"))
+                    .isNotEmpty()
+                    .allMatch(pattern -> pattern.get("search").asString().isEmpty());
         }
     }
 
