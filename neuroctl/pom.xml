@@ -87,6 +87,27 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Converts the copy of picocli, so that the AOT cache can hold its classes. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>${exec-maven.version}</version>
+        <executions>
+          <execution>
+            <id>upgrade-picocli</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <mainClass>io.neurocache.neuroctl.ClassFileUpgrade</mainClass>
+              <arguments>
+                <argument>${release.folder}/lib/neuroctl/picocli-${picocli.version}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -6,11 +6,13 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The module is open because picocli and Jackson access the commands' fields and records
  * reflectively. To keep startup fast, it depends on neither Netty nor the cluster's internals.
+ * Only the training run for the AOT cache uses the JDK's HTTP server.
  */
 @NullMarked
 open module io.neurocache.neuroctl {
     requires tools.jackson.databind;
     requires info.picocli;
+    requires jdk.httpserver;
     requires io.neurocache.base;
     requires io.neurocache.cluster;
     requires static transitive org.jspecify;

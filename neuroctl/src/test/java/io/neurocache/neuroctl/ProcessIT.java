@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -134,27 +135,38 @@ class ProcessIT {
     }
 
     /**
-     * With the AOT cache, only picocli's classes are loaded from a jar at startup. Their class file
-     * version is too old for the cache.
+     * A class that is missing from the AOT cache must be unpacked, parsed and verified at every
+     * start. That would also be true of picocli's classes without the {@link ClassFileUpgrade}.
      */
     @Test
-    void aStartLoadsItsClassesFromTheAotCache() throws Exception {
+    void commonCommandsLoadTheirClassesFromTheAotCache() throws Exception {
         Path cache = folder.resolve("neuroctl.aot");
         ProcessResult training = shell(training(cache));
-        assertThat(training.out()).as(() -> training.out() + training.err()).startsWith("1");
-        assertTrue(Files.size(cache) > 0, training.err());
-        Path loaded = folder.resolve("loaded");
-        try (FakeServer server =
-                new FakeServer(r -> Optional.of(new Reply.Found(ByteString.utf8("1"), 1)))) {
-            String flags = "-XX:AOTCache=" + cache + " -Xlog:class+load:file=" + loaded;
-            String get = program(flags) + " get k --endpoints " + server.endpoint();
-            assertEquals(0, shell(get).code());
+        assertEquals(0, training.code(), training.out() + training.err());
+        try (TrainingNode node = new TrainingNode()) {
+            Map<String, String> local = node.asLocalNode();
+            for (String command : List.of("status", "site set ttl=1h")) {
+                assertThat(classesOutside(cache, command, local)).as(command).isEmpty();
+            }
+            assertThat(classesOutside(cache, "get k", node.asRaftPort())).isEmpty();
+            assertThat(classesOutside(cache, "get k", node.asRemoteNode())).isEmpty();
         }
-        List<String> others =
-                Files.readAllLines(loaded).stream()
-                        .filter(line -> line.contains("source: file:"))
-                        .filter(line -> !line.contains("] picocli."))
-                        .toList();
-        assertEquals(List.of(), others);
+    }
+
+    /** Runs a command, and returns the classes that it has loaded from a jar or from the JDK. */
+    private List<String> classesOutside(Path cache, String command, Map<String, String> variables)
+            throws Exception {
+        Path loaded = folder.resolve("loaded");
+        StringBuilder script = new StringBuilder();
+        variables.forEach((name, value) -> script.append(name + "=" + quoted(value) + " "));
+        String log = "-Xlog:class+load:file=" + loaded + "::filecount=0";
+        script.append(program("-XX:AOTCache=" + quoted(cache) + " " + quoted(log)));
+        ProcessResult result = shell(script + " " + command + " --timeout 60s");
+        assertEquals(0, result.code(), result.err());
+        return Files.readAllLines(loaded).stream()
+                .filter(line -> line.contains("source: file:") || line.contains("source: jrt:"))
+                // The JVM does not cache the events of the JDK Flight Recorder.
+                .filter(line -> !line.contains("] jdk.internal.event."))
+                .toList();
     }
 }

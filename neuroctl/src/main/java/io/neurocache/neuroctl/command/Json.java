@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.PropertyNamingStrategies;
@@ -22,6 +23,8 @@ public final class Json {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder()
                     .configureForJackson2()
+                    // That parser takes longer to load than the JDK's takes for a whole response.
+                    .disable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.ALL_NON_NULL)
                     .addModule(

@@ -2,6 +2,7 @@ package io.neurocache.cluster.client;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a server's Raft port.
@@ -51,6 +52,18 @@ public record Endpoint(String host, int port) {
      */
     public static List<Endpoint> list(String text) {
         return Stream.of(text.split(",", -1)).map(String::strip).map(Endpoint::parse).toList();
+    }
+
+    // Linking the methods that a record would generate takes a tenth of the time of a neuroctl
+    // command, and the AOT cache cannot save that work.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint that && host.equals(that.host) && port == that.port;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
     }
 
     private static IllegalArgumentException invalidEndpoint(String text) {
