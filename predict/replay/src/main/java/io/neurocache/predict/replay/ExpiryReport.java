@@ -40,21 +40,20 @@ final class ExpiryReport {
      * Replays each choice and prints the results, unless the trace is too short for anything to
      * expire.
      *
-     * @throws IOException if the prefetching model cannot be loaded
+     * @throws java.io.UncheckedIOException if the prefetching model cannot be loaded
      */
-    void print(PrintStream out, Consumer<String> progress) throws IOException {
+    void print(PrintStream out, Consumer<String> progress) {
         if (trace.seconds() < given.seconds()) {
             return;
         }
         boolean hasChanges = IntStream.range(0, trace.requests()).anyMatch(trace::isChange);
-        List<ReplayRow> rows = new ArrayList<>();
+        List<Lifetime> choices = List.copyOf(choices());
+        List<ReplayRow> rows =
+                Replays.run(
+                        choices.size(), Replays.allCores(), i -> replay(choices.get(i), progress));
         List<List<String>> lines = new ArrayList<>();
-        for (Lifetime choice : choices()) {
-            progress.accept("replaying " + label(choice));
-            rows.add(
-                    SiteReplay.run(
-                            trace, options, choice, ReplayPolicy.LRU, new CacheSize.Share(1)));
-            lines.add(cells(choice, rows.getLast(), rows.getFirst(), hasChanges));
+        for (int i = 0; i < choices.size(); i++) {
+            lines.add(cells(choices.get(i), rows.get(i), rows.getFirst(), hasChanges));
         }
         progress.accept("");
         out.println();
@@ -81,6 +80,11 @@ final class ExpiryReport {
         if (!options.lifetime().expires()) {
             out.println("To use another lifetime, or to compare prefetching as well, add --ttl.");
         }
+    }
+
+    private ReplayRow replay(Lifetime choice, Consumer<String> progress) throws IOException {
+        progress.accept("replaying " + label(choice));
+        return SiteReplay.run(trace, options, choice, ReplayPolicy.LRU, new CacheSize.Share(1));
     }
 
     /** Returns the settings to compare, starting with the baseline of waiting at every expiry. */

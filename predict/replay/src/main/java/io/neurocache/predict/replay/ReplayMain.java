@@ -4,14 +4,11 @@ import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /**
  * The entry point of {@code neurod replay}, which replays each trace with every combination of
@@ -62,7 +59,7 @@ public record ReplayMain(
         List<ReplayPolicy> policies = options.contenders();
         int runs = sizes.size() * policies.size();
         AtomicInteger done = new AtomicInteger();
-        IntFunction<ReplayRow> replay =
+        Replays.Replay replay =
                 run -> {
                     try {
                         CacheSize size = sizes.get(run / policies.size());
@@ -72,16 +69,13 @@ public record ReplayMain(
                                 options.lifetime(),
                                 policies.get(run % policies.size()),
                                 size);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e.getMessage(), e);
                     } finally {
                         progress.accept("replaying " + done.incrementAndGet() + " of " + runs);
                     }
                 };
-        IntStream all = IntStream.range(0, runs);
         // Run in parallel only for the table report. CSV and JSON output include the time per
         // request, which concurrent runs would distort.
-        List<ReplayRow> rows = (isAnswer ? all.parallel() : all).mapToObj(replay).toList();
+        List<ReplayRow> rows = Replays.run(runs, isAnswer ? Replays.allCores() : 1, replay);
         progress.accept("");
         if (isAnswer) {
             new Answer(trace, options, rows).print(out);

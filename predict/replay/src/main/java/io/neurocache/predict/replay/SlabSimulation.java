@@ -27,6 +27,8 @@ final class SlabSimulation implements Simulation, ObjectListener {
 
     private static final byte[] META = new byte[METADATA_BYTES - Integer.BYTES];
     private static final int BYTES_WORD = 0;
+    private static final int KEY_WORD = 1;
+    private static final int ABSENT = 0;
 
     /**
      * The maximum number of objects to evict to make room for one new object. Real nodes use the
@@ -39,6 +41,12 @@ final class SlabSimulation implements Simulation, ObjectListener {
     private final FetchCost fetchCost;
     private final Slab slab;
 
+    /**
+     * The slab's ID of the object with each key, or {@link #ABSENT}. Looking up a key does not
+     * change the slab, so this table can spare every request that work.
+     */
+    private final int[] ids;
+
     /** The key that is being stored. */
     private int storing;
 
@@ -47,19 +55,18 @@ final class SlabSimulation implements Simulation, ObjectListener {
         this.trace = trace;
         this.policy = new SlabPolicy(policy, slabBytes);
         this.fetchCost = fetchCost;
+        this.ids = new int[trace.keys()];
         this.slab = Slab.temporary(slabBytes, (full, _) -> evict(full, this.policy.victim()));
         slab.addListener(this);
     }
 
     @Override
     public boolean request(int key) {
-        long handle = slab.acquire(name(key));
-        if (handle == Slab.NONE) {
+        if (!holds(key)) {
             store(key);
             return false;
         }
-        policy.hit(slab.id(handle));
-        slab.release(handle);
+        policy.hit(ids[key]);
         return true;
     }
 
@@ -88,11 +95,13 @@ final class SlabSimulation implements Simulation, ObjectListener {
 
     @Override
     public boolean holds(int key) {
-        return slab.releaseIfAny(slab.acquire(name(key)));
+        return ids[key] != ABSENT;
     }
 
     @Override
     public void added(int id, long keyHash, long bytes) {
+        ids[storing] = id;
+        slab.policyWord(id, KEY_WORD, storing);
         slab.policyWord(id, BYTES_WORD, bytes);
         // Use the trace's hash to keep the replay reproducible, because the slab's hash is randomly
         // seeded.
@@ -101,6 +110,7 @@ final class SlabSimulation implements Simulation, ObjectListener {
 
     @Override
     public void removed(int id) {
+        ids[(int) slab.policyWord(id, KEY_WORD)] = ABSENT;
         policy.removed(id, slab.policyWord(id, BYTES_WORD));
     }
 

@@ -35,4 +35,27 @@ class SlabSimulationTest {
 
         assertThat(config.agent().weights().updates()).isGreaterThan(15);
     }
+
+    @Test
+    void anObjectIsAHitUntilTheSlabEvictsIt() throws IOException {
+        var requests = new TraceBuilder("files");
+        for (int key = 0; key < 200; key++) {
+            SyntheticRequests.add(requests, "/" + key, 100_000);
+        }
+        Trace trace = requests.build();
+        var config = new PolicyConfig(8 << 20, /* seed= */ 1);
+
+        try (var cache =
+                new SlabSimulation(
+                        trace, PolicyKind.LRU.create(config), 8 << 20, FetchCost.DEFAULT)) {
+            cache.request(trace.key(0));
+            for (int i = 1; i < trace.requests(); i++) {
+                assertThat(cache.request(trace.key(i))).isFalse();
+                assertThat(cache.request(trace.key(0))).isTrue();
+            }
+
+            assertThat(cache.holds(trace.key(1))).isFalse();
+            assertThat(cache.holds(trace.key(199))).isTrue();
+        }
+    }
 }
