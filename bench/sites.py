@@ -655,14 +655,14 @@ def chart(results, names):
         *parts, "</svg>\n"])
 
 
-def prepare(work):
+def prepare(work, host="localhost"):
     # Lower the loopback MTU to 1500, because some servers would otherwise send QUIC packets too large for a
     # real network.
     subprocess.run(["ip", "link", "set", "lo", "up", "mtu", "1500"], check=True)
     subprocess.run(["ip", "route", "add", "local", "10.0.0.0/24", "dev", "lo"], check=True)
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-         "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-days", "90",
+         "-subj", f"/CN={host}", "-addext", f"subjectAltName=DNS:{host}", "-days", "90",
          "-keyout", work / "key.pem", "-out", work / "cert.pem"], check=True, capture_output=True)
     for row in ROWS:
         file = work / "files" / row.kind / row.size
@@ -713,22 +713,23 @@ def run(options, cleanup):
         print_row(name, *(f"{value:.1f}" for value in values))
 
 
-def build(directory):
-    """Builds neurod if necessary, and gives it a current AOT cache, like the one in the packages."""
-    command = [f"{directory}/neurod", "--version"]
-    subprocess.run(command, check=True, stdout=sys.stderr, env=os.environ | {"NEURO_AOT": "never"})
-    if os.environ.get("NEURO_AOT") == "never":
+def build(directory, program="neurod"):
+    """Builds a program if necessary, and gives it a current AOT cache if it has one in the packages."""
+    launcher, *words = program.split()
+    command = [f"{directory}/{launcher}", *words, "--help"]
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, env=os.environ | {"NEURO_AOT": "never"})
+    if os.environ.get("NEURO_AOT") == "never" or words:
         return
     # The launcher passes the cache to the JVM only if it is current.
     if "-XX:AOTCache=" not in output("env", "NEURO_JAVA_OPTS=-XX:+PrintCommandLineFlags", *command):
-        subprocess.run([f"{directory}/make-aot-cache"], check=True)
+        subprocess.run([f"{directory}/make-aot-cache", program], check=True)
 
 
-def run_isolated(benchmark, bin_directories=()):
+def run_isolated(benchmark, bin_directories=(), programs=("neurod",)):
     """Restarts the script in a new network namespace, and runs the benchmark there."""
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
-        for directory in filter(None, bin_directories):
-            build(directory)  # A build needs the network, which the namespace does not have.
+        for directory, program in itertools.product(filter(None, bin_directories), programs):
+            build(directory, program)  # A build needs the network, which the namespace does not have.
         as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
         os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
                    os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
