@@ -58,11 +58,11 @@ Cost = dict[str, float]
 
 
 class Side(sites.Server):
-    """One build of NeuroCache or, if `programs_in` is None, the peer."""
+    """One build of NeuroCache or, if `directory` is None, the peer."""
 
-    def __init__(self, cleanup: ExitStack, work: Path, name: str, programs_in: Path | None) -> None:
+    def __init__(self, cleanup: ExitStack, work: Path, name: str, directory: Path | None) -> None:
         super().__init__(cleanup, work, next(PORTS), sites.ALL_CORES)
-        self.name, self.bin, self.api_port = name, programs_in, self.port + 200
+        self.name, self.bin, self.api_port = name, directory, self.port + 200
         self.variables: dict[str, str] = {}
 
     def start_node(self, *options: str, site: dict[str, object] | None = None) -> None:
@@ -71,7 +71,7 @@ class Side(sites.Server):
         origins = site and {"listen": [{"https": f"127.0.0.1:{self.port}"}], "sites": {HOST: site | files}}
         node = self.node(*options, "--slab-size", "1g", origins=origins, neurod=self.bin / "neurod")
         node.launch(lambda: node.is_ready() and is_listening(self.port))
-        self.variables = node.env | {"NEURO_DATA_DIR": f"{node.home}/data"}
+        self.variables = node.env | {"NEURO_DATA_DIR": f"{node.home}/data", "NEURO_TIMEOUT": "60s"}
 
     def start_nginx(self, site: str, http: str = "") -> None:
         sites.run_nginx(self, f"""
@@ -319,7 +319,10 @@ def pages(builds: list[Side], peer: Side) -> Iterator[Row]:
 
     def first_views(size: int, count: int, side: Side) -> Cost:
         paths = [f"/private/{size}/post-{next(posts)}" for _ in range(count)]
-        return requests(side, paths, 3 * count, fields=NAVIGATION)
+        cost = requests(side, paths, 3 * count, fields=NAVIGATION)
+        if side.bin and not side.programs[0].metrics()["cache"]["hits"]:
+            raise Failure(f"{side.name} has shared none of the pages")
+        return cost
 
     for size, count in ((4 * KB, 50), (500 * KB, 10)):
         create(peer.work, f"{size}.html", size)
