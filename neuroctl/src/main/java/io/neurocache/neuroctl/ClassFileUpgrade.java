@@ -60,7 +60,7 @@ public final class ClassFileUpgrade {
         return files.transformClass(
                 model,
                 UPGRADE.andThen(
-                        ClassTransform.endHandler(
-                                type -> type.with(ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0)))));
+                        ClassTransform.endHandler(type ->
+                                type.with(ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0)))));
     }
 }

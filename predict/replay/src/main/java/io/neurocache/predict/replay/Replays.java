@@ -30,17 +30,21 @@ final class Replays {
     static List<ReplayRow> run(int count, int cores, Replay replay) {
         ReplayRow[] rows = new ReplayRow[count];
         AtomicInteger next = new AtomicInteger();
-        IntStream.range(0, cores).parallel().forEach(_ -> {
-            try {
-                for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
-                    rows[i] = replay.run(i);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e.getMessage(), e);
-            } finally {
-                next.set(count);
-            }
-        });
+        IntStream.range(0, cores)
+                .parallel()
+                .forEach(_ -> {
+                    try {
+                        for (int i = next.getAndIncrement();
+                                i < count;
+                                i = next.getAndIncrement()) {
+                            rows[i] = replay.run(i);
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e.getMessage(), e);
+                    } finally {
+                        next.set(count);
+                    }
+                });
         return List.of(rows);
     }
 }
