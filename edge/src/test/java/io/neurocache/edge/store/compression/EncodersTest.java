@@ -1,30 +1,29 @@
 package io.neurocache.edge.store.compression;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.service.BrotliNativeProvider;
-import io.neurocache.edge.http.rules.ContentCoding;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class EncodersTest {
-    /** Prints the content encodings that are available in this process. */
+    /** Prints whether Brotli is available in this process. */
     public static void main(String[] arguments) {
-        System.out.println("codings " + Encoders.available());
+        System.out.println("Brotli: " + Encoders.hasBrotli());
     }
 
     @Test
-    void brotliIsPreferred() {
-        assertEquals(List.of(ContentCoding.BROTLI, ContentCoding.GZIP), Encoders.available());
+    void brotliIsAvailable() {
+        assertTrue(Encoders.hasBrotli());
     }
 
     private static String classPath() {
@@ -52,6 +51,6 @@ class EncodersTest {
                         .redirectErrorStream(true)
                         .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals("codings [GZIP]", output.strip().lines().toList().getLast(), output);
+        assertEquals("Brotli: false", output.strip().lines().toList().getLast(), output);
     }
 }
