@@ -142,6 +142,7 @@ public class RequestRecord {
         return bytes > 0 && bodyBytes > 0 && isComplete && !isReplaced ? bytes : 0;
     }
 
+    /** Adds to one of the savings, as {@link Exchange#saved} describes. */
     protected final void addSaving(Saving by, long bytes) {
         switch (by) {
             case COMPRESSION -> savedByCompression += bytes;
