@@ -1,16 +1,16 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.model.exchange.MediaKind;
-import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.ClientCertificate;
+import io.neurocache.edge.model.exchange.MediaKind;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.model.exchange.Visitor;
 import java.net.InetAddress;
 import java.util.List;

@@ -1,15 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.TestCopies;
-import io.neurocache.edge.testing.EndedResponse;
-import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.exchange.Saving;
-import io.neurocache.edge.model.environment.ImageConverter.Result.Converted;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.admin.AdminReply.Finding;
@@ -19,17 +9,27 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.environment.ImageConverter.Result.Converted;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Saving;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.TestCopies;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.TestOrigins;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,7 +54,10 @@ class SavingsTest {
     private volatile String body = "0123456789".repeat(BODY_BYTES / 10);
     private volatile String coding = "";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
-    private String text = "trusted-proxies: 127.0.0.1\nsites:\n  - hosts: '*'\n    origin: " + origin.address() + "\n";
+    private String text =
+            "trusted-proxies: 127.0.0.1\nsites:\n  - hosts: '*'\n    origin: "
+                    + origin.address()
+                    + "\n";
     private VirtualEdge rig;
 
     @BeforeEach
@@ -160,7 +163,8 @@ class SavingsTest {
             "Sec-Fetch-Site", "same-origin",
             "Available-Dictionary", TestCopies.offer(old)
         };
-        int delta = assertSaves(n -> new BodySavings(stored - brotli, brotli - n, 0), path, returning);
+        int delta =
+                assertSaves(n -> new BodySavings(stored - brotli, brotli - n, 0), path, returning);
         assertThat(brotli).isLessThan(stored);
         assertThat(delta).isLessThan(200);
     }
@@ -168,7 +172,8 @@ class SavingsTest {
     @Test
     void aConvertedImageSavesAgainstItsOriginal() throws Exception {
         set("images=on");
-        rig.edge().convertImagesWith((_, _) -> new Converted(ByteBuffer.allocate(10), Duration.ZERO));
+        rig.edge()
+                .convertImagesWith((_, _) -> new Converted(ByteBuffer.allocate(10), Duration.ZERO));
         body = TestCopies.png(body);
         repeat(2, "/image/png", IMAGE);
 

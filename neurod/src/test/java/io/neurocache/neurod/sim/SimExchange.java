@@ -1,6 +1,5 @@
 package io.neurocache.neurod.sim;
 
-import io.neurocache.edge.model.exchange.MediaKind;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.buffer.ByteBuf;
@@ -18,6 +17,7 @@ import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.MediaKind;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;

@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.forwarding;
 
-import io.neurocache.edge.model.exchange.Saving;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Attribute;
@@ -38,6 +37,7 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.compression.GzipStream;
 import java.net.InetAddress;

@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache.response;
 
-import io.neurocache.edge.model.exchange.Saving;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -8,6 +7,7 @@ import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MappedCopy;
+import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.compression.GzipBody;

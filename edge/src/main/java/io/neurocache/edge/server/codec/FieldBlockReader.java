@@ -1,8 +1,8 @@
 package io.neurocache.edge.server.codec;
 
-import io.neurocache.edge.model.exchange.MediaKind;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.exchange.MediaKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.metrics;
 
-import java.util.TreeMap;
 import static io.neurocache.edge.model.exchange.Outcome.HITS;
 import static io.neurocache.edge.model.exchange.Outcome.MISSES;
 import static io.neurocache.edge.model.exchange.Outcome.OF_VISITORS;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Defines all of a node's metrics. To add a counter to the edge or to Raft, add a field to {@link

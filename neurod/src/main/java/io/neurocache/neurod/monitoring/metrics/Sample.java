@@ -1,9 +1,8 @@
 package io.neurocache.neurod.monitoring.metrics;
 
-import io.neurocache.cluster.admin.BodySavings;
-import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.base.Histogram;
 import io.neurocache.base.Tally;
+import io.neurocache.cluster.admin.BodySavings;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginStats;
@@ -17,6 +16,7 @@ import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.Problem;
 import io.neurocache.neurod.monitoring.traffic.PageCounts;
+import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.forecast.Calibration;

@@ -1,12 +1,12 @@
 package io.neurocache.neurod.monitoring.metrics;
 
 import io.neurocache.cluster.admin.BodySavings;
-import java.util.HashMap;
 import io.neurocache.neurod.monitoring.metrics.HistoryRows.Resolution;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler.Window;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

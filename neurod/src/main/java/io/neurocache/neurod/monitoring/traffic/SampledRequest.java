@@ -1,7 +1,5 @@
 package io.neurocache.neurod.monitoring.traffic;
 
-import io.neurocache.edge.http.rules.ImageRules;
-import io.neurocache.edge.model.config.RouteKey;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.netty.util.NetUtil;
@@ -11,7 +9,9 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.ImageRules;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Obstacle;

@@ -1,10 +1,10 @@
 package io.neurocache.neurod.monitoring.traffic;
 
 import io.neurocache.cluster.admin.BodySavings;
-import java.util.Objects;
 import io.neurocache.edge.client.OriginWork;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * The exact traffic of one site during some interval. Client requests and origin requests are
@@ -51,7 +51,13 @@ public record SiteCounts(
     }
 
     /** Returns counts that consist only of client requests of one kind. */
-    static SiteCounts of(Kind kind, long requests, long bytes, long waitMicros, PageCounts pages, BodySavings savings) {
+    static SiteCounts of(
+            Kind kind,
+            long requests,
+            long bytes,
+            long waitMicros,
+            PageCounts pages,
+            BodySavings savings) {
         return new SiteCounts(
                 requests,
                 kind == Kind.CACHE ? requests : 0,

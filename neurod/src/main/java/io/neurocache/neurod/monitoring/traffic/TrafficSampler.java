@@ -1,11 +1,11 @@
 package io.neurocache.neurod.monitoring.traffic;
 
 import io.neurocache.cluster.admin.BodySavings;
-import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.ResponseListener;
+import io.neurocache.edge.model.exchange.Saving;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import io.neurocache.neurod.monitoring.traffic.Traffic.Part;
 import java.util.ArrayList;
@@ -194,7 +194,10 @@ public final class TrafficSampler implements ResponseListener {
                 drainedRequests += newRequests;
                 drainedBytes += newBytes;
                 drainedMicros += newMicros;
-                sink.accept(site, SiteCounts.of(kind, newRequests, newBytes, newMicros, newPages, newSavings));
+                sink.accept(
+                        site,
+                        SiteCounts.of(
+                                kind, newRequests, newBytes, newMicros, newPages, newSavings));
             }
         }
 

@@ -1,9 +1,9 @@
 package io.neurocache.neurod.monitoring.metrics;
 
-import io.neurocache.cluster.admin.BodySavings;
-import io.neurocache.edge.model.config.Routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.cluster.admin.BodySavings;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.neurod.monitoring.metrics.SiteHistory.Interval;
 import io.neurocache.neurod.monitoring.metrics.SiteHistory.Period;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
@@ -22,7 +22,9 @@ class SiteHistoryTest {
 
     /** Every column has a different value, and the bytes do not fit in 32 bits. */
     private static final SiteCounts COUNTS =
-            SiteCounts.ofColumns(new long[] {1, 2, 3, 4, 5L << 40, 6, 7, 8, 9, 10, 13, 12, 11}, new BodySavings(14, 15, 16L << 40));
+            SiteCounts.ofColumns(
+                    new long[] {1, 2, 3, 4, 5L << 40, 6, 7, 8, 9, 10, 13, 12, 11},
+                    new BodySavings(14, 15, 16L << 40));
 
     @TempDir Path folder;
 

@@ -1,12 +1,12 @@
 package io.neurocache.neurod.monitoring.traffic;
 
-import io.neurocache.cluster.admin.BodySavings;
-import io.neurocache.cluster.admin.AdminJson;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.BodySavings;
 import io.neurocache.edge.client.OriginWork;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,7 +39,7 @@ class SiteCountsTest {
                         0,
                         new OriginWork(sent, failed, 0),
                         PageCounts.NONE,
- BodySavings.NONE);
+                        BodySavings.NONE);
         assertThat(counts.savedRequests()).as(rule).isEqualTo(saved);
     }
 
