@@ -12,11 +12,13 @@ public record BodySavings(long compression, long deltas, long images) {
     /** The savings of responses that were all sent unchanged. */
     public static final BodySavings NONE = new BodySavings(0, 0, 0);
 
+    /** Returns the sum of these savings and {@code other}. */
     public BodySavings plus(BodySavings other) {
         return new BodySavings(
                 compression + other.compression, deltas + other.deltas, images + other.images);
     }
 
+    /** Returns what has been saved since the earlier total {@code other}. */
     public BodySavings minus(BodySavings other) {
         return new BodySavings(
                 compression - other.compression, deltas - other.deltas, images - other.images);
