@@ -20,7 +20,7 @@ import statistics
 import sys
 import tempfile
 import time
-from collections.abc import Iterable
+from collections.abc import Collection
 from contextlib import ExitStack
 from dataclasses import dataclass
 from functools import partial
@@ -90,13 +90,19 @@ def request(server: sites.Server, paths: list[str], count: int) -> int:
     return int(re.findall(r"\((\d+)\) data", report)[0])
 
 
-def await_copies(nodes: Iterable[sites.Server], paths: list[str]) -> None:
+def lacks_images(node: sites.Server) -> bool:
+    """Returns whether a node should convert images, but has not sent a converted one yet."""
+    return node.name == "images" and not any(
+        program.metrics()["cache"]["saved_bytes"]["images"] for program in node.programs)
+
+
+def await_copies(nodes: Collection[sites.Server], paths: list[str]) -> None:
     """Waits until the nodes' responses have stopped shrinking, since they make their copies in the background."""
     began = changed = time.monotonic()
     sizes: list[int] = []
-    while time.monotonic() - changed < SETTLE_SECONDS:
+    while time.monotonic() - changed < SETTLE_SECONDS or any(map(lacks_images, nodes)):
         if time.monotonic() - began > MAX_SETTLE_SECONDS:
-            sys.exit(f"the nodes were still making copies after {MAX_SETTLE_SECONDS} s")
+            sys.exit(f"the nodes have not made their copies in {MAX_SETTLE_SECONDS} s; is the machine idle?")
         if (latest := [request(node, paths, len(paths)) for node in nodes]) != sizes:
             sizes, changed = latest, time.monotonic()
         time.sleep(1)
