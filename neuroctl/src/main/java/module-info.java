@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
  * hints to stderr.
  *
  * <p>The module is open because picocli and Jackson access the commands' fields and records
- * reflectively. To keep startup fast, it depends on neither Netty nor the cluster's internals.
- * Only the training run for the AOT cache uses the JDK's HTTP server.
+ * reflectively. To keep startup fast, it depends on neither Netty nor the cluster's internals. Only
+ * the training run for the AOT cache uses the JDK's HTTP server.
  */
 @NullMarked
 open module io.neurocache.neuroctl {

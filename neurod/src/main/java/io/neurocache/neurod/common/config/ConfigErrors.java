@@ -1,10 +1,10 @@
 package io.neurocache.neurod.common.config;
 
-import java.util.Objects;
 import io.neurocache.edge.http.UrlText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.Mark;
@@ -79,8 +79,8 @@ final class ConfigErrors {
     }
 
     /**
-     * Adds the error of a setting that is {@link MissingOnNode}. Within a site, it only counts until
-     * {@link #finishSite}.
+     * Adds the error of a setting that is {@link MissingOnNode}. Within a site, it only counts
+     * until {@link #finishSite}.
      */
     void add(Withheld error) {
         if (withheld == null) {

@@ -45,8 +45,9 @@ public record SharedFiles(List<Path> directories, List<String> arguments) {
                     path.toString(),
                     "must be in "
                             + this
-                            + ", because all nodes use this configuration; move the file there, or add"
-                            + " its directory to --file-dirs (NEURO_FILE_DIRS) and restart the node");
+                            + ", because all nodes use this configuration; move the file there, or"
+                            + " add its directory to --file-dirs (NEURO_FILE_DIRS) and restart the"
+                            + " node");
         }
         return path;
     }

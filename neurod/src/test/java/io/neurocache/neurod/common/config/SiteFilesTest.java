@@ -114,7 +114,8 @@ final class SiteFilesTest {
                 "  a.test: { origin: '${NEURO_VAR_UNSET}', weights: [1, 2] }",
                 "  a.test: { origin: 3000, allow: [10.0.0.1, '${NEURO_VAR_UNSET}'] }",
                 "  a.test: { origin: 3000, listen: [{ http: '${NEURO_VAR_UNSET}' }] }",
-                "  a.test: { origin: 3000, routes: [{ path: '${NEURO_VAR_UNSET}', respond: 403 }] }",
+                "  a.test: { origin: 3000, routes: [{ path: '${NEURO_VAR_UNSET}', respond: 403 }]"
+                        + " }",
                 "  a.test: { origin: 3000, client-ca: /not/permitted/ca.pem }"
             })
     void aSiteThatLacksAVariableOrAPermittedDirectoryRefusesItsRequests(String site)
@@ -149,7 +150,10 @@ final class SiteFilesTest {
     void aSiteWhoseHostIsAnUnsetVariableIsLeftOut(String text) throws Exception {
         Origins parsed = settings().parseClusterOrigins(text, Origins.NONE);
         assertThat(parsed.routes().sites().hosts()).containsExactly("b.test");
-        assertThat(parsed.files().problems()).singleElement().asString().contains("NEURO_VAR_UNSET");
+        assertThat(parsed.files().problems())
+                .singleElement()
+                .asString()
+                .contains("NEURO_VAR_UNSET");
     }
 
     @Test
