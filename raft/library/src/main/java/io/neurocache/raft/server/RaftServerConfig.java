@@ -32,7 +32,7 @@ import java.util.TreeSet;
  * @param snapshotBytes the number of bytes of applied entries after which a new snapshot is taken
  * @param snapshotAge the time after which a new snapshot is taken, provided that there are new
  *     entries
- * @param memoryBytes the total memory available for all clients' connections, frames, requests and
+ * @param memoryBytes the total memory available for all clients' TLS state, frames, requests and
  *     replies. It must be at least 1 MiB, and at least 22 MiB to accept a frame of the maximum
  *     size.
  * @param maxClients the maximum number of client connections, not counting cluster members
@@ -65,6 +65,9 @@ public record RaftServerConfig(
      * The divisor applied to the maximum heap size to get the default memory budget for clients.
      */
     private static final int HEAP_DIVISOR = 8;
+
+    /** The heap that a client needs, which is twice the size of an idle plaintext connection. */
+    private static final int HEAP_BYTES_PER_CLIENT = 3 << 10;
 
     public RaftServerConfig {
         members = List.copyOf(members);
@@ -99,6 +102,7 @@ public record RaftServerConfig(
             Path directory,
             PortSecurity security,
             Duration electionTimeout) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
         return new RaftServerConfig(
                 id,
                 "neurocache",
@@ -111,13 +115,21 @@ public record RaftServerConfig(
                 electionTimeout,
                 DEFAULT_SNAPSHOT_BYTES,
                 Duration.ofDays(1),
-                Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
-                OpenFiles.ofProcess().raftClients(),
+                heapBytes / HEAP_DIVISOR,
+                clientsWithin(heapBytes, OpenFiles.ofProcess().raftClients()),
                 security,
                 VersionRange.OF_BUILD);
     }
 
-    /** Returns a copy of this configuration with a different limit on client connections. */
+    /** Lowers a limit on clients, so that their idle connections fit in half of a heap. */
+    static int clientsWithin(long heapBytes, int limit) {
+        return (int) Math.min(limit, heapBytes / HEAP_BYTES_PER_CLIENT);
+    }
+
+    /**
+     * Returns a copy of this configuration with a different limit on client connections, or with a
+     * lower one if the heap is too small for it.
+     */
     public RaftServerConfig withMaxClients(int limit) {
         return new RaftServerConfig(
                 id,
@@ -132,7 +144,7 @@ public record RaftServerConfig(
                 snapshotBytes,
                 snapshotAge,
                 memoryBytes,
-                limit,
+                clientsWithin(Runtime.getRuntime().maxMemory(), limit),
                 security,
                 versions);
     }

@@ -5,7 +5,7 @@ import io.neurocache.base.Budget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory that one connection uses, including its fixed overhead, incomplete
+ * Accounts for the memory that one connection uses, including its TLS state, incomplete
  * frames, in-flight requests and buffered output. A client's memory and file descriptor are charged
  * to the shared budgets in {@link LoopBuffers}, whereas cluster members are exempt. This class is
  * confined to the event loop.
@@ -50,7 +50,7 @@ public final class ConnectionMemory {
                 };
         account = buffers.budget.open(client, revoke);
         socket = buffers.sockets.open(client, revoke);
-        if (!socket.charge(1) || !hold(PortPipelines.bytesOf(channel))) {
+        if (!socket.charge(1) || !hold(PortPipelines.tlsBytesOf(channel))) {
             revoke.run();
         }
     }

@@ -29,12 +29,6 @@ public final class PortPipelines {
     private static final int KEEP_ALIVE_SECONDS = 15;
 
     /**
-     * The estimated memory used by a plaintext connection and its handlers, which is charged to the
-     * client.
-     */
-    private static final int CONNECTION_BYTES = 2 << 10;
-
-    /**
      * The estimated memory used by a TLS connection, including the TLS engine and one incomplete
      * TLS record.
      */
@@ -175,11 +169,12 @@ public final class PortPipelines {
         options.setOption(EpollChannelOption.TCP_KEEPINTVL, KEEP_ALIVE_SECONDS);
     }
 
-    /** Returns the estimated memory used by an idle connection, in bytes. */
-    static int bytesOf(Channel channel) {
-        return channel.pipeline().get(SslHandler.class) == null
-                ? CONNECTION_BYTES
-                : TLS_CONNECTION_BYTES;
+    /**
+     * Returns the estimated memory that a connection uses for TLS, in bytes. The rest of an idle
+     * connection is covered by the limit on their number.
+     */
+    static int tlsBytesOf(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) == null ? 0 : TLS_CONNECTION_BYTES;
     }
 
     /** Returns whether the client connected in plaintext to a port that is configured for TLS. */

@@ -9,18 +9,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests a port that has file descriptors for three clients. */
+/** Tests a port that has file descriptors for three clients, unless a test says otherwise. */
 class ConnectionMemoryTest {
     private static final String ADDRESS = "192.0.2.1";
 
-    private final LoopBuffers buffers = new LoopBuffers(1 << 20, 3);
+    private LoopBuffers buffers = new LoopBuffers(1 << 20, 3);
     private final List<ConnectionMemory> revoked = new ArrayList<>();
 
     @Test
     void idleConnectionsLeaveTheMemoryToRequests() {
+        buffers = new LoopBuffers(1 << 20, 1000);
         ConnectionMemory busy = connect(ADDRESS);
-        connect(ADDRESS);
-        connect(ADDRESS);
+        for (int i = 1; i < 1000; i++) {
+            connect(ADDRESS);
+        }
 
         assertThat(busy.holdRequest(64 << 10)).isTrue();
         assertThat(busy.isShort()).isFalse();
