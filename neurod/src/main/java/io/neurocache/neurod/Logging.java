@@ -10,30 +10,20 @@ import io.neurocache.neurod.common.config.LogSettings;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the operator's log settings, which {@code logback.xml} reads from system properties.
- * Logback loads that file when the first logger is created. If a logger already exists, this class
- * makes Logback reload the file.
+ * Applies the operator's log settings, which {@link LogSetup} reads from system properties when the
+ * first logger is created. If a logger already exists, this class makes Logback repeat the setup.
  */
 final class Logging {
-    /** The system properties used in {@code logback.xml}. */
-    static final String LEVEL = "neuro.log.level";
-
-    static final String FORMAT = "neuro.log.format";
-    static final String NODE = "neuro.node";
-
-    /** The name of the context property in {@code logback.xml} that holds the node ID. */
-    private static final String NODE_IN_CONTEXT = "node";
-
     private static final String ROOT_PACKAGE = "io.neurocache.";
 
     private Logging() {}
 
     static void start(LogSettings settings, int node) {
-        System.setProperty(LEVEL, settings.level().name());
-        System.setProperty(FORMAT, Units.label(settings.format()));
-        System.setProperty(NODE, Integer.toString(node));
+        System.setProperty(LogSetup.LEVEL, settings.level().name());
+        System.setProperty(LogSetup.FORMAT, Units.label(settings.format()));
+        System.setProperty(LogSetup.NODE, Integer.toString(node));
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            if (!Integer.toString(node).equals(context.getProperty(NODE_IN_CONTEXT))) {
+            if (!Integer.toString(node).equals(context.getProperty(LogSetup.NODE_IN_CONTEXT))) {
                 configureAgain(context);
             }
             context.resetTurboFilterList();
@@ -48,7 +38,7 @@ final class Logging {
     }
 
     /**
-     * Reloads {@code logback.xml}. This is needed if a logger was created before the settings were
+     * Repeats the setup. This is needed if a logger was created before the settings were
      * known, for example by the code that validates certificates.
      */
     private static void configureAgain(LoggerContext context) {
@@ -56,7 +46,7 @@ final class Logging {
         try {
             new ContextInitializer(context).autoConfig();
         } catch (JoranException e) {
-            throw new IllegalStateException("the packaged logback.xml is not valid", e);
+            throw new IllegalStateException("Logback's configuration file is not valid", e);
         }
     }
 }

@@ -21,11 +21,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
@@ -38,16 +35,6 @@ import org.slf4j.LoggerFactory;
  * /admin/logs}, {@code /admin/threads} and {@code /admin/profile}.
  */
 final class DiagnosticsApi {
-    /** The name of the appender in {@code logback.xml} that keeps recent log events in memory. */
-    private static final String RECENT = "recent";
-
-    /**
-     * The timestamp format for log lines. It always includes milliseconds, because clients sort the
-     * lines as text.
-     */
-    private static final DateTimeFormatter TIME =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
-
     private static final int DEFAULT_PROFILE_SECONDS = 10;
     private static final int MAX_PROFILE_SECONDS = 60;
     private static final int MAX_PROFILE_BYTES = 16 << 20;
@@ -123,7 +110,7 @@ final class DiagnosticsApi {
     private static List<ILoggingEvent> recent() {
         List<ILoggingEvent> events = new ArrayList<>();
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
-                && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(RECENT)
+                && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(LogLines.RECENT)
                         instanceof CyclicBufferAppender<ILoggingEvent> buffer) {
             for (int i = 0; i < buffer.getLength(); i++) {
                 ILoggingEvent event = buffer.get(i);
@@ -135,17 +122,13 @@ final class DiagnosticsApi {
         return events;
     }
 
-    /** Formats an event as {@code logback.xml} does, but keeps any stack trace on the same line. */
+    /** Formats an event with any stack trace on the same line. */
     private static String line(int node, ILoggingEvent event) {
-        String logger = event.getLoggerName();
         String message = event.getFormattedMessage();
         if (event.getThrowableProxy() != null) {
             message += " " + ThrowableProxyUtil.asString(event.getThrowableProxy());
         }
-        String time = TIME.format(event.getInstant());
-        String text = logger.substring(logger.lastIndexOf('.') + 1) + " " + message.strip();
-        return "%s %-5s n%d %s"
-                .formatted(time, event.getLevel(), node, text.replaceAll("\\p{Cc}+", " "));
+        return LogLines.of(node, event, message.strip());
     }
 
     static byte[] threads() {

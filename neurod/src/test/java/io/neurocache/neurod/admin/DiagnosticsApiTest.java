@@ -32,7 +32,7 @@ class DiagnosticsApiTest {
     private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final CyclicBufferAppender<ILoggingEvent> recent = new CyclicBufferAppender<>();
 
-    /** Configures logging like logback.xml, which is not loaded in tests. */
+    /** Configures logging like LogSetup, which tests do not use. */
     @BeforeEach
     void keepRecentEvents() {
         context.setSequenceNumberGenerator(new BasicSequenceNumberGenerator());

@@ -1,37 +1,40 @@
 package io.neurocache.neurod;
 
+import ch.qos.logback.classic.spi.Configurator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.net.URL;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Properties;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
-/** Tests {@code logback.xml} with the properties set by {@link Logging}. */
-final class LogbackTest {
+/** Tests the log's format and levels with the properties set by {@link Logging}. */
+final class LogSetupTest {
 
-    private static String logged(Map<String, String> properties, String logger, String message)
-            throws Exception {
+    private static String logged(Map<String, String> properties, String logger, String message) {
+        return logged(properties, logger, message, null);
+    }
+
+    private static String logged(
+            Map<String, String> properties, String logger, String message, @Nullable Throwable cause) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream originalErr = System.err;
         System.setErr(new PrintStream(bytes, true, UTF_8));
         LoggerContext context = new LoggerContext();
         context.setMDCAdapter(MDC.getMDCAdapter());
         try {
-            properties.forEach(context::putProperty);
-            JoranConfigurator configurator = new JoranConfigurator();
-            configurator.setContext(context);
-            URL file = Objects.requireNonNull(LogbackTest.class.getResource("/logback.xml"));
-            configurator.doConfigure(file);
-            context.getLogger(logger).info(message);
+            var settings = new Properties();
+            settings.putAll(properties);
+            LogSetup.apply(context, settings);
+            context.getLogger(logger).info(message, cause);
         } finally {
             context.stop();
             System.setErr(originalErr);
@@ -40,8 +43,8 @@ final class LogbackTest {
     }
 
     @Test
-    void aLineHasTimeLevelNodeComponentAndMessage() throws Exception {
-        String line = logged(Map.of(Logging.NODE, "7"), "io.neurocache.edge.Edge", "listening");
+    void aLineHasTimeLevelNodeComponentAndMessage() {
+        String line = logged(Map.of(LogSetup.NODE, "7"), "io.neurocache.edge.Edge", "listening");
 
         assertTrue(
                 line.matches(
@@ -51,7 +54,20 @@ final class LogbackTest {
     }
 
     @Test
-    void aMessageCannotStartANewLine() throws Exception {
+    void logbackFindsTheSetupAndNoFileThatWouldNeedTheXmlParser() {
+        assertThat(ServiceLoader.load(Configurator.class)).hasAtLeastOneElementOfType(LogSetup.class);
+        assertThat(LogSetup.class.getResource("/logback.xml")).isNull();
+    }
+
+    @Test
+    void aStackTraceFollowsItsLine() {
+        assertThat(logged(Map.of(), "io.neurocache.Edge", "failed", new IllegalStateException("x")))
+                .contains(" Edge failed\njava.lang.IllegalStateException: x\n\tat ")
+                .endsWith("\n");
+    }
+
+    @Test
+    void aMessageCannotStartANewLine() {
         String line = logged(Map.of(), "io.neurocache.edge.Edge", "key a\n2026 ERROR\u001b[31m");
 
         assertEquals(1, line.lines().count(), line);
@@ -59,10 +75,10 @@ final class LogbackTest {
     }
 
     @Test
-    void jsonFormatWritesOneObjectPerLine() throws Exception {
+    void jsonFormatWritesOneObjectPerLine() {
         String line =
                 logged(
-                        Map.of(Logging.NODE, "7", Logging.FORMAT, "json"),
+                        Map.of(LogSetup.NODE, "7", LogSetup.FORMAT, "json"),
                         "io.neurocache.edge.Edge",
                         "say \"hi\"\n");
 
@@ -74,15 +90,15 @@ final class LogbackTest {
     }
 
     @Test
-    void usesTheConfiguredLevel() throws Exception {
-        Map<String, String> quiet = Map.of(Logging.LEVEL, "WARN");
+    void usesTheConfiguredLevel() {
+        Map<String, String> quiet = Map.of(LogSetup.LEVEL, "WARN");
 
         assertEquals("", logged(quiet, "io.neurocache.edge.Edge", "hello"));
     }
 
     @Test
-    void librariesLogOnlyWarningsAndErrors() throws Exception {
-        Map<String, String> loud = Map.of(Logging.LEVEL, "TRACE");
+    void librariesLogOnlyWarningsAndErrors() {
+        Map<String, String> loud = Map.of(LogSetup.LEVEL, "TRACE");
 
         assertEquals("", logged(loud, "io.netty.handler.Anything", "frame"));
     }
