@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
-"""Measures what a single node costs when it is idle, when it restarts, and when it is fully loaded.
+"""Measures what a single node costs when it is idle, when it restarts, when it is fully loaded, and afterward.
 
   idle      CPU time and wakeups of each thread in the node's second minute, and its memory
   restart   the time from launching neurod to the first cache hit over TLS
   load      throughput, latency and memory of the key-value store with 10,000 connected clients
+  burst     the node's memory before a heavy load, and in each of the ten minutes after it
 
-The node serves one site with TLS and an access log. It caches one object and is then restarted before
-each measurement. The results are printed as Markdown tables.
+The node serves one site with TLS and an access log, unless --no-site is given. It caches one object and
+is then restarted before each measurement. The results are printed as Markdown tables.
 
-The script requires Linux and openssl. The load measurement also needs a hard limit of 20,000 open
-files. It lowers max-connections to 400, which frees enough file descriptors for the key-value clients.
+The script requires Linux and openssl, and h2load for the burst. The load measurement also needs a hard
+limit of 20,000 open files. It lowers max-connections to 400, which frees enough file descriptors for
+the key-value clients.
 Clients that fall behind schedule skip puts during the warm-up, but never during the measurement.
 
 To measure a node as the packages run it, build it and create its AOT cache first:
@@ -39,18 +41,23 @@ from launcher import ROOT  # noqa: E402
 
 IDLE_SECONDS = 60
 CLIENTS = 10_000
+LARGE_BYTES = 1 << 20
 
 
 class Origin(http.server.BaseHTTPRequestHandler):
-    """Responds to every request with a small image that may be cached for a day."""
+    """Responds to every request with an image that may be cached for a day."""
+
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
 
     def do_GET(self):
+        size = LARGE_BYTES if self.path.startswith("/large") else 1024
         self.send_response(200)
         self.send_header("Cache-Control", "max-age=86400")
         self.send_header("Content-Type", "image/png")
-        self.send_header("Content-Length", "1024")
+        self.send_header("Content-Length", str(size))
         self.end_headers()
-        self.wfile.write(bytes(1024))
+        self.wfile.write(bytes(size))
 
     def log_message(self, *_):
         """Keeps the access log out of the results."""
@@ -60,9 +67,10 @@ class Node(launcher.Node):
     """A node that serves one site with TLS, and keeps its data directory between runs."""
 
     def __init__(self, options, origin_port):
-        super().__init__("--slab-size", "1g", "--drain-delay", "0s", "--origins", "origins.yaml",
+        super().__init__("--slab-size", "1g", "--drain-delay", "0s", *["--origins", "origins.yaml"] * options.has_site,
                          ports=(options.port + 1, options.port + 2), neurod=options.bin / "neurod")
         self.site_port, self.common_command, work = options.port, self.command, self.home
+        self.has_site = options.has_site
         subprocess.run(
             ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
              "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-days", "90",
@@ -78,10 +86,10 @@ class Node(launcher.Node):
 
     @contextlib.contextmanager
     def running(self, *arguments, java_options=""):
-        """Starts the node, waits for its first cache hit, and stops it gracefully afterward."""
+        """Starts the node, waits for its first cache hit if it has a site, and stops it gracefully afterward."""
         self.command = [*self.common_command, *arguments]
         self.env["NEURO_JAVA_OPTS"] = f"{os.environ.get('NEURO_JAVA_OPTS', '')} {java_options}"
-        self.launch(self.serves_hit)
+        self.launch(self.serves_hit if self.has_site else None)
         yield
         self.stop()
 
@@ -188,8 +196,45 @@ def load(node, options):
         print_table(["owner", "committed MB"], [[name, f"{size:.1f}"] for name, size in sizes.most_common() if size >= 0.5])
 
 
+def visitors(node: Node, name: str, paths: list[str], *options: str) -> launcher.Program:
+    """Returns a program that keeps requesting the paths from the node's site in turn."""
+    urls = node.write(name, "".join(f"https://localhost:{node.site_port}{path}\n" for path in paths))
+    # With a duration instead of a number of requests, h2load may never end if a connection is slow to open.
+    return launcher.Program("h2load", f"--connect-to=127.0.0.1:{node.site_port}", f"-i{urls}", "-n100000000", *options,
+                            log=node.home / f"{name}.log")
+
+
+def burst(node: Node, options: argparse.Namespace) -> None:
+    loads = {"hits on 1,000 connections": (["/image.png"], "-c1000", "-m10"),
+             "hits of 1 MiB": (["/large.png"], "-c200", "-m4"),
+             "misses": ([f"/{number}.png" for number in range(100_000)], "-m32")}
+
+    def note(moment: str) -> None:
+        print(f"| {moment} | {node.anonymous_mb():.0f} |", flush=True)
+
+    print_table(["moment", "anonymous MB"], [])
+    with node.running(), visitors(node, "steady", ["/image.png"], f"--rps={options.steady}", "-m100") as steady:
+        if options.steady:
+            steady.spawn()
+        time.sleep(IDLE_SECONDS)
+        note("before")
+        for name, (paths, *settings) in loads.items():
+            with visitors(node, "burst", paths, *settings) as clients:
+                clients.spawn()
+                time.sleep(options.burst_seconds)
+                if clients.process.poll() is not None:
+                    sys.exit(f"h2load has ended early:\n{clients.output()}")
+            note(f"after {name}")
+        subprocess.run(load_generator(node, connections=100, silent=1000, warmup=0, seconds=options.burst_seconds),
+                       check=True, stdout=subprocess.DEVNULL)
+        note("after puts")
+        for minute in range(1, 11):
+            time.sleep(60)
+            note(f"minute {minute}")
+
+
 def main():
-    measurements = {each.__name__: each for each in (idle, restart, load)}
+    measurements = {each.__name__: each for each in (idle, restart, load, burst)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("names", nargs="+", choices=measurements, help="the measurements to run")
     parser.add_argument("--bin", type=Path, default=ROOT / "bin", help="the directory that contains neurod (default: this clone's bin)")
@@ -200,7 +245,12 @@ def main():
     parser.add_argument("--warm-up", type=int, default=40, metavar="SECONDS", help="load: the length of the warm-up (default: 40)")
     parser.add_argument("--seconds", type=int, default=30, help="load: how many seconds to measure for (default: 30)")
     parser.add_argument("--owners", action="store_true", help="load: break memory usage down by component, which adds some overhead")
+    parser.add_argument("--no-site", action="store_false", dest="has_site", help="idle, load: run the node without a site")
+    parser.add_argument("--burst-seconds", type=int, default=10, metavar="SECONDS", help="burst: the length of each of the four loads (default: 10)")
+    parser.add_argument("--steady", type=int, default=300, metavar="RATE", help="burst: hits per second before and after the load (default: 300)")
     options = parser.parse_args()
+    if not options.has_site and {"restart", "burst"} & set(options.names):
+        parser.error("restart and burst need a site")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     origin = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Origin)
     threading.Thread(target=origin.serve_forever, daemon=True).start()

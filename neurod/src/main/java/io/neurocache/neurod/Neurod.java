@@ -66,6 +66,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
                     "warning: a Java agent or remote JMX resolved a host before neurod started, so"
                         + " neurod cannot stop forged certificates from causing slow DNS lookups");
         }
+        HeapTrimmer.start();
         Preloader.loadJavaLibraries();
         System.setErr(new PrintStream(LOG_OUTPUT, false, System.err.charset()));
         Runtime.getRuntime()
