@@ -5,10 +5,10 @@ import io.neurocache.base.Budget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory that one connection uses, including its TLS state, incomplete
- * frames, in-flight requests and buffered output. A client's memory and file descriptor are charged
- * to the shared budgets in {@link LoopBuffers}, whereas cluster members are exempt. This class is
- * confined to the event loop.
+ * Accounts for the memory that one connection uses, including its TLS state, incomplete frames,
+ * in-flight requests and buffered output. A client's memory and file descriptor are charged to the
+ * shared budgets in {@link LoopBuffers}, whereas cluster members are exempt. This class is confined
+ * to the event loop.
  */
 public final class ConnectionMemory {
     /**

@@ -1,6 +1,8 @@
 package io.neurocache.raft.transport;
 
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.RecvByteBufAllocator;
 import io.neurocache.base.Budget;
 import io.neurocache.raft.wire.ByteSink;
 import java.net.InetSocketAddress;
@@ -18,6 +20,20 @@ public final class LoopBuffers {
     static final int READ_BYTES = 64 << 10;
 
     private static final int HANDSHAKES_DIVISOR = 4;
+
+    /** How many paused connections can keep one read each in the budget, if it is not tiny. */
+    private static final int PAUSED_CONNECTIONS = 512;
+
+    // Apart from the largest size, reads follow Netty's defaults.
+    private static final int MIN_READ_BYTES = 64;
+    private static final int FIRST_READ_BYTES = 2 << 10;
+    private static final int READS_PER_TURN = 16;
+
+    /**
+     * Sizes the reads of incoming connections. A connection that is paused keeps the rest of its
+     * last read, so large reads would make a small budget shed clients instead of slowing them.
+     */
+    final RecvByteBufAllocator reads;
 
     final long handshakeBytes;
     final long clientBytes;
@@ -49,6 +65,11 @@ public final class LoopBuffers {
         this.clientBytes = memoryBytes - handshakeBytes;
         this.sockets = new Budget(maxClients);
         this.budget = new Budget(clientBytes);
+        int maxReadBytes =
+                Math.clamp(clientBytes / PAUSED_CONNECTIONS, FIRST_READ_BYTES, READ_BYTES);
+        this.reads =
+                new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, FIRST_READ_BYTES, maxReadBytes)
+                        .maxMessagesPerRead(READS_PER_TURN);
     }
 
     /** Returns the key that identifies a connection's client in the memory budget. */

@@ -97,6 +97,7 @@ public final class PortPipelines {
             Function<LoopBuffers, FrameConnection> frames,
             Consumer<String> onTlsFailure) {
         keepAlive(channel.config());
+        channel.config().setRecvByteBufAllocator(buffers.reads);
         PortSecurity current = security.get();
         ClusterTls tls = current.tls();
         if (tls == null) {

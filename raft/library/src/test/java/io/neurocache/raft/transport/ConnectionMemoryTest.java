@@ -30,6 +30,22 @@ class ConnectionMemoryTest {
     }
 
     @Test
+    void aSmallBudgetHasRoomForTheLastReadsOfManyPausedConnections() {
+        assertThat(largestRead(4 << 20)).isBetween(2 << 10, 8 << 10);
+        assertThat(largestRead(128 << 20)).isEqualTo(64 << 10);
+    }
+
+    @SuppressWarnings("deprecation") // Netty's allocators return no other type of handle.
+    private static int largestRead(long memoryBytes) {
+        var handle = new LoopBuffers(memoryBytes, 1).reads.newHandle();
+        for (int i = 0; i < 20; i++) {
+            handle.attemptedBytesRead(handle.guess());
+            handle.lastBytesRead(handle.guess());
+        }
+        return handle.guess();
+    }
+
+    @Test
     void closesAnIdleConnectionOfTheAddressWithTheMostConnections() {
         connect("192.0.2.2");
         ConnectionMemory busy = connect(ADDRESS);
