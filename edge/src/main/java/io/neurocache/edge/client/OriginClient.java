@@ -5,6 +5,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Sends requests to origins on behalf of the cache. The production implementation is {@code
@@ -33,6 +34,15 @@ public interface OriginClient {
             long bodyLength,
             Caller caller,
             OriginListener listener);
+
+    /**
+     * Finds out whether a directory would still send the file with an entity tag for a target. The
+     * result is false in case of doubt, and is passed on like the response to {@link #send}.
+     */
+    default void checkFile(
+            EventLoop loop, OriginGroup group, String target, String tag, Consumer<Boolean> then) {
+        loop.execute(() -> then.accept(false));
+    }
 
     /**
      * Returns whether all servers in a group are down. A failure that the request itself could have

@@ -14,7 +14,9 @@ import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Responds to the requests for directories, and passes all other requests on to the client for
@@ -43,9 +45,21 @@ public final class DirectoryClient implements OriginClient {
         if (directory == null) {
             return servers.send(loop, group, head, bodyLength, caller, listener);
         }
-        DiskQueue disk = queues.computeIfAbsent(directory, _ -> new DiskQueue(environment));
+        DiskQueue disk = diskOf(directory);
         return new FileCall(servers, environment.clock(), disk, loop, group, head, listener)
                 .start(caller.purpose());
+    }
+
+    @Override
+    public void checkFile(
+            EventLoop loop, OriginGroup group, String target, String tag, Consumer<Boolean> then) {
+        Directory directory = Objects.requireNonNull(group.directory());
+        new FileCheck(environment.clock(), directory, target, tag)
+                .start(diskOf(directory), loop, then);
+    }
+
+    private DiskQueue diskOf(Directory directory) {
+        return queues.computeIfAbsent(directory, _ -> new DiskQueue(environment));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.neurocache.edge.client.files;
 
 import io.neurocache.base.Sha256;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -71,7 +71,15 @@ record FileVersion(long inode, long size, Instant modified, Instant changed, int
                         ? COARSE_TICK_MILLIS
                         : FINE_TICK_MILLIS;
         boolean isRecent = Math.abs(nowMillis - changed.toEpochMilli()) < tickMillis;
-        String text = List.of(inode, size, modified, changed, isRecent ? nowMillis : 0).toString();
-        return '"' + HexFormat.of().formatHex(Sha256.of(text), 0, 12) + '"';
+        ByteBuffer facts =
+                ByteBuffer.allocate(3 * Long.BYTES + 2 * (Long.BYTES + Integer.BYTES))
+                        .putLong(inode)
+                        .putLong(size)
+                        .putLong(modified.getEpochSecond())
+                        .putInt(modified.getNano())
+                        .putLong(changed.getEpochSecond())
+                        .putInt(changed.getNano())
+                        .putLong(isRecent ? nowMillis : 0);
+        return '"' + HexFormat.of().formatHex(Sha256.of(facts.array()), 0, 12) + '"';
     }
 }

@@ -64,24 +64,48 @@ final class OpenFile implements AutoCloseable {
         if (file == null) {
             return null;
         }
+        try {
+            FileVersion version = publishedVersion(directory, root, file);
+            return version == null
+                    ? null
+                    : new OpenFile(file, openBelow(root, root.relativize(file)), version);
+        } catch (NoSuchFileException | NotDirectoryException _) {
+            throw new ChangedException(file);
+        }
+    }
+
+    /** Returns the version of the file that {@link #open} would open, or null if there is none. */
+    static @Nullable FileVersion versionOf(Directory directory, String target) throws IOException {
+        Path root = resolveRoot(directory);
+        Path file = resolve(root, target);
+        if (file == null) {
+            return null;
+        }
+        for (Path part = file; part != null && part.startsWith(root); part = part.getParent()) {
+            if (!Files.isReadable(part)) {
+                return null;
+            }
+        }
+        return publishedVersion(directory, root, file);
+    }
+
+    /** Applies the rules for a path without links, and returns null if the file is not served. */
+    private static @Nullable FileVersion publishedVersion(Directory directory, Path root, Path file)
+            throws IOException {
         if (!file.startsWith(root) || Directory.isHidden(root.relativize(file).toString())) {
             throw denied(
                     file, "a link leads to this path, which is hidden or outside the directory");
         }
-        try {
-            FileVersion version = FileVersion.read(file);
-            // Opening a FIFO or a device could block forever.
-            if (!version.isRegularFile() || isWithheld(file)) {
-                return null;
-            }
-            if (directory.isConfined() && !version.isReadableByOthers()) {
-                throw denied(
-                        file, "the shared configuration serves only files that all users may read");
-            }
-            return new OpenFile(file, openBelow(root, root.relativize(file)), version);
-        } catch (NoSuchFileException | NotDirectoryException _) {
-            throw new ChangedException(file);
+        FileVersion version = FileVersion.read(file);
+        // Opening a FIFO or a device could block forever.
+        if (!version.isRegularFile() || isWithheld(file)) {
+            return null;
         }
+        if (directory.isConfined() && !version.isReadableByOthers()) {
+            throw denied(
+                    file, "the shared configuration serves only files that all users may read");
+        }
+        return version;
     }
 
     private static Path resolveRoot(Directory directory) throws IOException {
