@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
  * how much of the heap stays free.
  */
 final class HeapTrimmer implements Runnable {
-    private static final Duration PERIOD = Duration.ofMinutes(1);
+    /** Each cycle costs a short pause, and it can take two to find all the garbage of a burst. */
+    private static final Duration PERIOD = Duration.ofMinutes(3);
 
     /** With more collections than this in a period, the load needs the heap that it has. */
-    private static final int MAX_COLLECTIONS = 60;
+    private static final int MAX_COLLECTIONS = 180;
 
     private final long initialBytes = Runtime.getRuntime().totalMemory();
     private long earlierCollections;

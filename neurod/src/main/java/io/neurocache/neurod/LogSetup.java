@@ -41,7 +41,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     @Override
     public ExecutionStatus configure(LoggerContext logback) {
         if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null
-                || LogSetup.class.getResource("/" + ClassicConstants.TEST_AUTOCONFIG_FILE) != null) {
+                || LogSetup.class.getResource("/" + ClassicConstants.TEST_AUTOCONFIG_FILE)
+                        != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         apply(logback, System.getProperties());
@@ -57,7 +58,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         var console = new ConsoleAppender<ILoggingEvent>();
         console.setTarget("System.err");
         Encoder<ILoggingEvent> encoder =
-                "json".equals(settings.getProperty(FORMAT)) ? json() : plain(Integer.parseInt(node));
+                "json".equals(settings.getProperty(FORMAT))
+                        ? json()
+                        : plain(Integer.parseInt(node));
         encoder.setContext(logback);
         encoder.start();
         console.setEncoder(encoder);

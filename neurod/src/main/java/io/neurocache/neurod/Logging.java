@@ -38,8 +38,8 @@ final class Logging {
     }
 
     /**
-     * Repeats the setup. This is needed if a logger was created before the settings were
-     * known, for example by the code that validates certificates.
+     * Repeats the setup. This is needed if a logger was created before the settings were known, for
+     * example by the code that validates certificates.
      */
     private static void configureAgain(LoggerContext context) {
         context.reset();

@@ -1,12 +1,12 @@
 package io.neurocache.neurod;
 
-import ch.qos.logback.classic.spi.Configurator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Map;
@@ -24,7 +24,10 @@ final class LogSetupTest {
     }
 
     private static String logged(
-            Map<String, String> properties, String logger, String message, @Nullable Throwable cause) {
+            Map<String, String> properties,
+            String logger,
+            String message,
+            @Nullable Throwable cause) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream originalErr = System.err;
         System.setErr(new PrintStream(bytes, true, UTF_8));
@@ -55,7 +58,8 @@ final class LogSetupTest {
 
     @Test
     void logbackFindsTheSetupAndNoFileThatWouldNeedTheXmlParser() {
-        assertThat(ServiceLoader.load(Configurator.class)).hasAtLeastOneElementOfType(LogSetup.class);
+        assertThat(ServiceLoader.load(Configurator.class))
+                .hasAtLeastOneElementOfType(LogSetup.class);
         assertThat(LogSetup.class.getResource("/logback.xml")).isNull();
     }
 
