@@ -71,15 +71,10 @@ record FileVersion(long inode, long size, Instant modified, Instant changed, int
                         ? COARSE_TICK_MILLIS
                         : FINE_TICK_MILLIS;
         boolean isRecent = Math.abs(nowMillis - changed.toEpochMilli()) < tickMillis;
-        ByteBuffer facts =
-                ByteBuffer.allocate(3 * Long.BYTES + 2 * (Long.BYTES + Integer.BYTES))
-                        .putLong(inode)
-                        .putLong(size)
-                        .putLong(modified.getEpochSecond())
-                        .putInt(modified.getNano())
-                        .putLong(changed.getEpochSecond())
-                        .putInt(changed.getNano())
-                        .putLong(isRecent ? nowMillis : 0);
+        ByteBuffer facts = ByteBuffer.allocate(5 * Long.BYTES + 2 * Integer.BYTES);
+        facts.putLong(inode).putLong(size).putLong(isRecent ? nowMillis : 0);
+        facts.putLong(modified.getEpochSecond()).putInt(modified.getNano());
+        facts.putLong(changed.getEpochSecond()).putInt(changed.getNano());
         return '"' + HexFormat.of().formatHex(Sha256.of(facts.array()), 0, 12) + '"';
     }
 }
