@@ -77,6 +77,7 @@ final class Lookup {
     private final FetchPlanner planner;
     private final Invalidator invalidator;
     private final OriginClient origins;
+    private final FileChecks files;
     private final StalePolicy stalePolicy;
     private final Responder responder;
     private final SlicedBody.Factory slicedBodies;
@@ -112,6 +113,7 @@ final class Lookup {
         this.planner = new FetchPlanner(clock, hints, fills);
         this.invalidator = invalidator;
         this.origins = origins;
+        this.files = new FileChecks(clock, origins);
         this.stalePolicy = stalePolicy;
         this.responder = responder;
         this.slicedBodies = slicedBodies;
@@ -131,7 +133,7 @@ final class Lookup {
                     object.close();
                     absent(exchange, request, attempt, Miss::start);
                 } else {
-                    found(exchange, request, attempt, object, seenIndex);
+                    found(exchange, request, attempt, files.renew(request, object), seenIndex);
                 }
             }
             case ObjectRef forOthers -> {
@@ -144,7 +146,7 @@ final class Lookup {
         }
     }
 
-    /** Looks up a request that the interceptor has given back, without offering it again. */
+    /** Looks up a request after the interceptor or a file check, without offering it again. */
     private void resume(Exchange exchange, CacheRequest request) {
         start(exchange, request, new Attempt(0, /* hasWaitedForPrefetch= */ false));
     }
@@ -248,6 +250,12 @@ final class Lookup {
             String detail) {
         if (attempt.mayBeTakenOver()
                 && interceptor.takesOver(exchange, request, action, object, giveBack)) {
+            return;
+        }
+        if (action == Action.VALIDATE
+                && verdict == Verdict.CURRENT
+                && attempt.mayBeTakenOver()
+                && files.start(exchange, request, object, () -> resume(exchange, request))) {
             return;
         }
         switch (action) {

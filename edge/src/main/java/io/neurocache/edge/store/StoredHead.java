@@ -118,6 +118,9 @@ public final class StoredHead {
     /** The index of the compressed copy that this instance represents, or {@link #ORIGINAL}. */
     private final int copy;
 
+    /** The value that replaces that of the stored Date header, or null; see {@link #renewedAt}. */
+    private @Nullable String date;
+
     private @Nullable Fields fields;
 
     private StoredHead(MemorySegment meta, int flags, int status, Freshness freshness, int copy) {
@@ -224,6 +227,18 @@ public final class StoredHead {
     /** Returns this metadata re-encoded with a different set of compressed copies. */
     public byte[] withCopies(CompressedCopies other) {
         return with(freshness, asOfIndex(), fields(), other);
+    }
+
+    /**
+     * Returns a view of this metadata in which the response has arrived at a later time.
+     *
+     * @param newDate the value for the Date header, which must be as long as the stored one
+     */
+    public StoredHead renewedAt(long millis, String newDate) {
+        Freshness later = freshness.shiftedBy(millis - freshness.responseTimeMillis());
+        var renewed = new StoredHead(meta, flags, status, later, copy);
+        renewed.date = newDate;
+        return renewed;
     }
 
     /** Returns a copy of this metadata on the heap, with other headers. */
@@ -423,6 +438,7 @@ public final class StoredHead {
         Fields read = fields;
         if (read == null) {
             read = decodeLines(meta.asSlice(blockOffset(), blockLength()));
+            read = date == null ? read : read.toBuilder().set("Date", date).build();
             fields = read;
         }
         return read;
@@ -450,6 +466,9 @@ public final class StoredHead {
                     copy.arrayOffset(),
                     length);
             MappedCopy.throwIfLost();
+            if (date != null) {
+                DateLine.overwrite(copy, date);
+            }
             return copy;
         } catch (InternalError lost) {
             copy.release();
@@ -557,7 +576,9 @@ public final class StoredHead {
     }
 
     StoredHead copy(int i) {
-        return new StoredHead(meta, flags, status, freshness, i);
+        var chosen = new StoredHead(meta, flags, status, freshness, i);
+        chosen.date = date;
+        return chosen;
     }
 
     /**
