@@ -170,7 +170,7 @@ final class Validation implements StaleCopy, AutoCloseable {
      *
      * @return the updated metadata, or null if the 304 refers to a different response or is
      *     specific to one client. The response must then be fetched again unconditionally. The
-     *     stored copy is discarded, unless the 304 answered an anonymous visitor.
+     *     stored copy is discarded, unless the 304 was only specific to an anonymous visitor.
      */
     @Nullable Freshening notModified(ResponseRules.Received received) {
         ResponseHead notModified = received.head();
@@ -188,10 +188,11 @@ final class Validation implements StaleCopy, AutoCloseable {
                                 : TagHashes.ofPeer(fields)));
         ResponseHead stored = peer == null ? stored() : stored().withFields(fields);
         Route route = request.client().route();
-        if (!Freshening.validates(notModified, stored)
+        boolean isForAnother = !Freshening.validates(notModified, stored);
+        if (isForAnother
                 || (route != null && route.isForOneClient(fields))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
-            if (!received.sender(request).isAnonymous()) {
+            if (isForAnother || !received.sender(request).isAnonymous()) {
                 stale.discard();
             }
             return null;

@@ -18,18 +18,20 @@ public record Freshening(ResponseHead head, Freshness freshness, SharingRules.De
 
     /**
      * The stored headers that a 304 must not replace. RFC 9111 §3.2 exempts Content-Length, and the
-     * other headers describe the encoding of the stored body, which has not changed.
+     * other headers describe the stored body and its encoding, which have not changed.
      */
     private static final Set<String> KEPT =
             Set.of(
                     "content-length",
                     "content-encoding",
                     "content-range",
+                    "etag",
                     Tokens.lower(Slices.FIELD));
 
     /**
      * Returns whether the validators in a 304 match the stored response (RFC 9111 §4.3.4). If they
-     * do not, the request must be repeated without preconditions.
+     * do not, the request must be repeated without preconditions. Tags are compared weakly, as the
+     * origin has compared them: nginx weakens the tag of a file that it compresses, but not in a 304.
      */
     public static boolean validates(ResponseHead notModified, ResponseHead stored) {
         String tag = notModified.fields().first("ETag");
@@ -39,10 +41,7 @@ public record Freshening(ResponseHead head, Freshness freshness, SharingRules.De
                     || lastModified.equals(stored.fields().first("Last-Modified"));
         }
         String own = stored.fields().first("ETag");
-        return own != null
-                && (EntityTags.isWeak(tag)
-                        ? EntityTags.weakMatch(own, tag)
-                        : EntityTags.strongMatch(own, tag));
+        return own != null && EntityTags.weakMatch(own, tag);
     }
 
     /**

@@ -95,7 +95,25 @@ class FillEndTest {
             for (int i = 0; i < 3; i++) {
                 assertEquals("old", rig.get("/a").body());
             }
-            assertEquals(5, origin.requests().size());
+            assertEquals(4, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aWeakTagIsConfirmedByItsStrongForm() throws Exception {
+        FakeOrigin.Script likeNginx =
+                FakeOrigin.each((request, with) ->
+                        with.send(
+                                request.field("If-None-Match") == null
+                                        ? STALE.replace("ETag: ", "ETag: W/")
+                                        : "HTTP/1.1 304 Not Modified\r\nETag: \"first\"\r\n"
+                                                + "Cache-Control: max-age=60\r\n\r\n"));
+        try (FakeOrigin origin = FakeOrigin.inMemory(likeNginx);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            for (int i = 0; i < 4; i++) {
+                assertEquals("W/\"first\"", rig.get("/a").headers().firstValue("ETag").orElse(""));
+            }
+            assertEquals(2, origin.requests().size());
         }
     }
 

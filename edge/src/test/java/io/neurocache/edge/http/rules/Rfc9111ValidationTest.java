@@ -66,7 +66,6 @@ class Rfc9111ValidationTest {
     @DisplayName("§4.3.4: if none has the same strong validator, none is updated")
     void unknownStrongValidator() {
         assertFalse(Freshening.validates(notModified("ETag", "\"x\""), ok("ETag", "\"a\"")));
-        assertFalse(Freshening.validates(notModified("ETag", "\"a\""), ok("ETag", "W/\"a\"")));
         assertFalse(Freshening.validates(notModified("ETag", "\"a\""), ok()));
     }
 

@@ -90,6 +90,7 @@ final class ConfigErrors {
         }
     }
 
+    /** Starts to withhold the errors that affect only the site that is read next. */
     void startSite() {
         withheld = new ArrayList<>();
     }

@@ -77,11 +77,7 @@ final class SitesReader {
     }
 
     void read(YamlMapping file) {
-        // A site whose host is an unset variable is left out.
-        file.errors.files.startSite("a site without a host");
-        file.errors.startSite();
         YamlMapping byHost = file.isMapping("sites") ? file.mapping("sites", List.of()) : null;
-        file.errors.finishSite();
         if (byHost != null) {
             byHost.names().forEach(key -> readEntry(byHost, key));
             return;
@@ -92,9 +88,11 @@ final class SitesReader {
                 "a site",
                 SITE_KEYS,
                 site -> {
-                    site.errors.startSite();
                     site.require("hosts");
+                    // A site cannot refuse the requests for an unknown host, and a wildcard might
+                    // serve them without its rules. A host's error therefore affects the whole file.
                     List<String> hosts = site.strings("hosts", SitesReader::host);
+                    site.errors.startSite();
                     add(site, "hosts", readSite(site, hosts, site.line("hosts")));
                 });
     }
@@ -131,10 +129,7 @@ final class SitesReader {
     }
 
     private static String describe(List<String> hosts) {
-        if (hosts.isEmpty()) {
-            return "a site without a host";
-        }
-        return hosts.getFirst().equals(HostMap.ANY)
+        return hosts.isEmpty() || hosts.getFirst().equals(HostMap.ANY)
                 ? "the default site"
                 : "the site " + hosts.getFirst();
     }

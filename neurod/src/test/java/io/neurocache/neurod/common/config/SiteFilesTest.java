@@ -144,16 +144,12 @@ final class SiteFilesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "sites: { '${NEURO_VAR_UNSET}': 3000, b.test: 3000 }",
-                "sites: [{ hosts: '${NEURO_VAR_UNSET}', origin: 1 }, { hosts: b.test, origin: 1 }]"
+                "sites: { '${NEURO_VAR_UNSET}': 3000, '*': 3000 }",
+                "sites: [{ hosts: [a.test, '${NEURO_VAR_UNSET}'], origin: 1 }]"
             })
-    void aSiteWhoseHostIsAnUnsetVariableIsLeftOut(String text) throws Exception {
-        Origins parsed = settings().parseClusterOrigins(text, Origins.NONE);
-        assertThat(parsed.routes().sites().hosts()).containsExactly("b.test");
-        assertThat(parsed.files().problems())
-                .singleElement()
-                .asString()
-                .contains("NEURO_VAR_UNSET");
+    void noOtherSiteStandsInForAHostThatIsAnUnsetVariable(String text) {
+        assertThatThrownBy(() -> settings().parseClusterOrigins(text, Origins.NONE))
+                .hasMessageContaining("NEURO_VAR_UNSET");
     }
 
     @Test
