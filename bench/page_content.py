@@ -35,7 +35,7 @@ PHOTOS = Path("/usr/share/backgrounds/mate/nature")
 PACKAGE, VERSIONS = "@modelcontextprotocol/inspector-client", ("0.21.1", "0.21.2")
 OLD_PAGE, NEW_PAGE, MAIN_IMAGE = "old", "new", "main.jpg"
 # WordPress scales uploads with this JPEG quality. The AVIF copies have the quality and the colors of a node's.
-JPEG_OPTIONS, AVIF_OPTIONS = "[Q=82,strip,optimize_coding]", "[Q=70,subsample_mode=off,strip]"
+JPEG_OPTIONS, AVIF_OPTIONS = "[Q=82,strip,optimize_coding]", "[Q=65,effort=3,subsample_mode=off,strip]"
 # A browser guesses a file's lifetime from its age if the server states none.
 FILE_AGE_SECONDS = 30 * 86400
 

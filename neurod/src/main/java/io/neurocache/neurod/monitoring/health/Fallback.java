@@ -29,8 +29,8 @@ public enum Fallback {
     NO_IMAGES(
             Kind.LIBRARY_MISSING,
             "is serving images without converting them",
-            "Remove the cause, or set \"images: off\". No restart is needed, because the node"
-                    + " tries again when an image is requested a minute later."),
+            "Fix this, or set \"images: off\". The node tries again every minute while images are"
+                    + " requested, so it needs no restart. The container image has no libvips."),
     NO_MODELS(
             Kind.MODELS_FAILED,
             "cannot use the selected prediction model",
