@@ -5,7 +5,7 @@ package io.neurocache.edge.http;
  * in a different way, so an origin that varies on Accept would otherwise convert each image once
  * per browser. The parser does not allocate, because it runs on cache hits.
  */
-final class ImageAccept {
+public final class ImageAccept {
     private static final String AVIF = "image/avif";
     private static final String WEBP = "image/webp";
     private static final String JPEG_XL = "image/jxl";
@@ -62,7 +62,8 @@ final class ImageAccept {
         return acceptsAll;
     }
 
-    private static boolean lists(String accept, String type) {
+    /** Returns whether a header names a type without a weight, as browsers do. */
+    public static boolean lists(String accept, String type) {
         int at = accept.indexOf(type);
         int end = at + type.length();
         return at >= 0 && (end == accept.length() || accept.charAt(end) == ',');

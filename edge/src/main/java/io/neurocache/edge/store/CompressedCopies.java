@@ -8,6 +8,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
+import io.neurocache.edge.http.rules.ImageRules;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -65,8 +66,10 @@ public record CompressedCopies(Stage stage, List<Copy> list, int checksum) {
         boolean isUnchanged = equals(NONE) || stage == Stage.CONVERTED;
         Fields original = isUnchanged ? response : CompressionRules.ofOriginal(response);
         List<Fields> all = new ArrayList<>(List.of(original));
+        Fields source =
+                stage == Stage.CONVERTED ? ImageRules.withTag(original, checksum) : original;
         list.forEach(copy ->
-                all.add(CompressionRules.ofCopy(original, copy.coding(), copy.dictionary())));
+                all.add(CompressionRules.ofCopy(source, copy.coding(), copy.dictionary())));
         return all;
     }
 

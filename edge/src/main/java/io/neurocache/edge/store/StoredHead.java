@@ -78,7 +78,7 @@ public final class StoredHead {
 
     private static final int PENDING = 255;
 
-    // An earlier release takes these bits for an invalid count, and fetches the response again.
+    // These bits share a byte with the number of copies.
     private static final int QUICK_BIT = 0x40;
     private static final int CONVERTED_BIT = 0x20;
 

@@ -6,6 +6,7 @@ import static io.neurocache.edge.cache.CopySite.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.cache.CopySite.Got;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
@@ -19,8 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,7 @@ class DeltaTest {
     @TempDir Path folder;
     private CopySite site;
     private final AtomicBoolean isNextWriteSlow = new AtomicBoolean();
+    private final AtomicInteger uses = new AtomicInteger();
 
     @BeforeEach
     void start() throws IOException {
@@ -55,6 +59,9 @@ class DeltaTest {
                         (_, method, arguments) -> {
                             if (isNextWriteSlow.getAndSet(false)) {
                                 site.rig.suspend(Duration.ofSeconds(30));
+                            }
+                            if (method.getName().equals("hit")) {
+                                uses.incrementAndGet();
                             }
                             return method.invoke(lru, arguments);
                         });
@@ -229,6 +236,41 @@ class DeltaTest {
             site.get("/app.js?invented=" + i, BROWSER);
         }
         assertDelta(site.get("/app.js?v=2", having(OLD)));
+    }
+
+    @Test
+    void aRememberedDeltaIsNotUsedAfterItsDictionaryHasBeenPurged() throws IOException {
+        deploy(/* isGzip= */ false);
+        assertDelta(site.get(NEW_PATH, having(OLD)));
+        site.rig.send("POST", "/purge", "{\"all\":true}");
+        site.get(NEW_PATH, BROWSER);
+        timeForWholeFile(having(OLD));
+    }
+
+    @Test
+    void simultaneousVisitorsShareOneUseOfTheDictionary() throws IOException {
+        deploy(/* isGzip= */ false);
+        site.rig.holdWorkers("edge-compress");
+        site.get(NEW_PATH, BROWSER);
+        List<Call> calls = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            calls.add(site.begin(NEW_PATH, having(OLD)));
+        }
+        uses.set(0);
+        site.rig.releaseWorkers();
+        for (Call call : calls) {
+            assertDelta(new Got(call.bytes()));
+        }
+        assertThat(uses.get()).isLessThan(calls.size());
+    }
+
+    @Test
+    void aScriptWithAShortEstimatedLifetimeBecomesADictionary() throws IOException {
+        site.cacheControl = "public";
+        String modified = HttpDate.format(site.rig.now().minusSeconds(60).toEpochMilli());
+        site.put(OLD_PATH, OLD, "Content-Type: text/javascript", "Last-Modified: " + modified);
+        site.get(OLD_PATH, BROWSER);
+        assertThat(site.get(OLD_PATH, BROWSER).field("Use-As-Dictionary")).isNotEmpty();
     }
 
     private Path useFolder() throws IOException {

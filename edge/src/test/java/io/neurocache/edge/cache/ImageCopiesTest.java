@@ -3,14 +3,25 @@ package io.neurocache.edge.cache;
 import static io.neurocache.edge.cache.CopySite.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.cache.CopySite.Got;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.ImageConverter.Result;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.TestCopies;
+import io.neurocache.slab.Slab;
+import io.neurocache.slab.SlabWriter;
+import io.neurocache.slab.WriteResult;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +42,7 @@ class ImageCopiesTest {
     private CopySite site;
     private Supplier<Result> result = () -> converted(AVIF, Duration.ZERO);
     private int conversions;
+    private boolean mayEvict = true;
 
     private static Result converted(String avif, Duration cpuTime) {
         return new Result.Converted(ByteBuffer.wrap(TestCopies.bytes(avif)), cpuTime);
@@ -38,7 +50,7 @@ class ImageCopiesTest {
 
     @BeforeEach
     void start() throws IOException {
-        site = new CopySite(folder);
+        site = new CopySite(folder, this::policy);
         site.put("/a.png", PNG, "Content-Type: image/png", "ETag: \"1\"");
         setImages(true);
         site.rig
@@ -47,6 +59,18 @@ class ImageCopiesTest {
                     conversions++;
                     return result.get();
                 });
+    }
+
+    private EvictionPolicy policy(ObjectWords words) {
+        var lru = new LruPolicy(words);
+        return (EvictionPolicy)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {EvictionPolicy.class},
+                        (_, method, arguments) ->
+                                !mayEvict && method.getName().equals("victim")
+                                        ? Integer.valueOf(EvictionPolicy.NONE)
+                                        : method.invoke(lru, arguments));
     }
 
     private void setImages(boolean isOn) {
@@ -93,6 +117,42 @@ class ImageCopiesTest {
         assertThat(List.of("Content-Type", "ETag", "Vary"))
                 .map(download::field)
                 .containsExactly("image/png", tag, "Accept");
+    }
+
+    @Test
+    void theCopyOfAnImageWithoutATagIsNotRenewedOnceTheSettingIsOff() throws IOException {
+        String date = "Thu, 01 Jan 2015 00:00:00 GMT";
+        site.put("/a.png", PNG, "Content-Type: image/png", "Last-Modified: " + date);
+        String tag = thirdView("/a.png").field("ETag");
+        assertThat(tag).endsWith("~avif\"");
+        String[] revalidation = with(IMAGE, "If-None-Match", tag, "If-Modified-Since", date);
+        assertThat(site.get("/a.png", revalidation).status()).isEqualTo(304);
+
+        setImages(false);
+        assertThat(site.get("/a.png", revalidation).body()).isEqualTo(PNG);
+    }
+
+    @Test
+    void aCopyForWhichTheSlabHadNoSpaceIsWrittenAMinuteLater() throws Exception {
+        site.put("/a.png", TestCopies.png("pixels".repeat(100_000)), "Content-Type: image/png");
+        site.get("/a.png", IMAGE);
+        mayEvict = false;
+        Field store = EdgeCore.class.getDeclaredField("store");
+        store.setAccessible(true);
+        Slab slab = ((ResponseStore) store.get(site.rig.edge())).slab();
+        List<SlabWriter> writers = new ArrayList<>();
+        for (int size = 1 << 20; size >= 1 << 10; size /= 2) {
+            do {
+                writers.add(slab.writer(new byte[] {1}, size));
+            } while (writers.getLast().write(ByteBuffer.allocate(size)) == WriteResult.OK);
+        }
+        site.get("/a.png", IMAGE);
+        assertThat(conversions).isOne();
+        writers.forEach(SlabWriter::abort);
+        assertThat(thirdView("/a.png").field("Content-Type")).isEqualTo("image/png");
+
+        site.rig.pass(Duration.ofMinutes(1));
+        assertThat(thirdView("/a.png").body()).isEqualTo(AVIF);
     }
 
     @Test

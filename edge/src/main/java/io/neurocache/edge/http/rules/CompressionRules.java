@@ -60,17 +60,18 @@ public final class CompressionRules {
                     "image/x-icon");
 
     /**
-     * The digest and signature headers that compression would invalidate. Trailer is included
+     * The digest and signature headers that describe the exact bytes. Trailer is included
      * because it may announce a digest or signature.
      */
-    private static final List<String> INTEGRITY_HEADERS =
+    static final List<String> INTEGRITY_HEADERS =
             List.of(
                     "Content-Digest",
                     "Content-MD5",
                     "Digest",
                     "Repr-Digest",
                     "Signature",
-                    "Trailer");
+                    "Trailer",
+                    "Unencoded-Digest");
 
     /** The media types of files that are meant to stay compressed, such as {@code .tar.gz}. */
     private static final Pattern ARCHIVE =

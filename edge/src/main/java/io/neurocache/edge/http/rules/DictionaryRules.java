@@ -45,16 +45,23 @@ public final class DictionaryRules {
 
     private static final Pattern SCRIPT_OR_STYLE = Pattern.compile("\\.(?:js|mjs|css)$");
 
-    /** An underscore separates parts, except in a hash like Vite's {@code index-_5aZhNPC.css}. */
+    /** Dashes and underscores separate parts, except in a hash like {@code index-D4x-9Qm_.js}. */
     private static final Pattern NAME_PART =
-            Pattern.compile("(?<=-)(?=\\w{8}\\.)(?=\\w*[A-Z])(?=\\w*[a-z])\\w{8}|[A-Za-z0-9]{8,}+");
+            Pattern.compile(
+                    "(?<=-)(?=[\\w-]{8}\\.)(?=[\\w-]*[A-Z])(?=[\\w-]*[a-z])[\\w-]{8}"
+                            + "|[A-Za-z0-9]{8,}+");
+
+    /** Matches a part like {@code bootstrap5} or {@code Page-v12}, unless it is hexadecimal. */
+    private static final Pattern NUMBERED_WORDS =
+            Pattern.compile("(?![0-9a-f]+$)[A-Z]?[a-z]*+\\d*+(?:[-_][A-Z]?[a-z]*+\\d*+)*+");
 
     private DictionaryRules() {}
 
     /**
      * Returns whether a path names a script or style sheet that is very unlikely to change in
-     * place. A part of its name must have at least eight characters, and mix letters and digits.
-     * This is stricter than {@link #pattern}, for which a wrong guess does no harm.
+     * place. A part of its name must have at least eight characters, and mix letters and digits
+     * without being a word and a number. This is stricter than {@link #pattern}, for which a wrong
+     * guess does no harm.
      */
     public static boolean hasHash(String path) {
         String name = path.substring(path.lastIndexOf('/') + 1);
@@ -63,6 +70,7 @@ public final class DictionaryRules {
                         .matcher(name)
                         .results()
                         .map(MatchResult::group)
+                        .filter(part -> !NUMBERED_WORDS.matcher(part).matches())
                         .anyMatch(part ->
                                 part.chars().anyMatch(Character::isDigit)
                                         && part.chars().anyMatch(Character::isLetter));
@@ -108,9 +116,13 @@ public final class DictionaryRules {
                         fields.toBuilder().add(USE_AS_DICTIONARY, match(pattern)).build());
     }
 
-    /** A browser also keeps a dictionary for as long as it may use it while revalidating. */
+    /**
+     * An estimated lifetime grows with the file's age, so it is always enough. A browser also keeps
+     * a dictionary for as long as it may use it while revalidating.
+     */
     private static boolean isKeptLongEnough(Fields fields, Freshness freshness) {
-        if (freshness.freshnessLifetimeMillis() >= MIN_LIFETIME_MILLIS) {
+        if (freshness.source() == Freshness.Source.HEURISTIC
+                || freshness.freshnessLifetimeMillis() >= MIN_LIFETIME_MILLIS) {
             return true;
         }
         CacheControl.Response forBrowsers =

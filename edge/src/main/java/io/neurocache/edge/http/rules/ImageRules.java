@@ -1,12 +1,11 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ImageAccept;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which images the node converts to AVIF, and which requests get the converted copy.
@@ -27,24 +26,10 @@ public final class ImageRules {
     /** The most pixels of an image that is converted. Each million needs about 50 MiB. */
     public static final int MAX_PIXELS = 8 << 20;
 
-    private static final Set<String> TYPES = Set.of("image/jpeg", "image/jpg", "image/png");
-
-    /** These headers describe the exact bytes. Trailer may announce a digest or signature. */
-    private static final List<String> BYTE_HEADERS =
-            List.of(
-                    "Content-Digest",
-                    "Content-Encoding",
-                    "Content-MD5",
-                    "Digest",
-                    "Repr-Digest",
-                    "Signature",
-                    "Trailer",
-                    "Unencoded-Digest");
+    private static final Set<String> TYPES = Set.of("image/jpeg", "image/png");
 
     /** A range refers to the original, and a cache in front of the node may ignore Vary. */
     private static final List<String> NEED_ORIGINAL = List.of("Range", "Via", "CDN-Loop");
-
-    private static final Pattern ZERO_WEIGHT = Pattern.compile("(?i);\\s*q=0(\\.0*)?\\s*(;|$)");
 
     private ImageRules() {}
 
@@ -59,9 +44,11 @@ public final class ImageRules {
         return head.status() == 200
                 && length >= MIN_BYTES
                 && length <= MAX_BYTES
-                && TYPES.contains(withoutParameters(fields.combined("Content-Type")))
-                && (disposition == null || withoutParameters(disposition).equals("inline"))
-                && !fields.containsAny(BYTE_HEADERS)
+                && TYPES.contains(MediaTypes.of(fields))
+                && fields.count("Content-Type") == 1
+                && (disposition == null || isInline(disposition))
+                && !fields.contains("Content-Encoding")
+                && !fields.containsAny(CompressionRules.INTEGRITY_HEADERS)
                 && CompressionRules.allowsTransform(fields);
     }
 
@@ -87,19 +74,27 @@ public final class ImageRules {
 
     /** Wildcards do not count, because browsers without AVIF send them too. */
     private static boolean acceptsAvif(Fields request) {
-        for (String range : Tokens.list(request, "Accept")) {
-            if (withoutParameters(range).equals(AVIF)) {
-                return range.length() == AVIF.length() || !ZERO_WEIGHT.matcher(range).find();
-            }
-        }
-        return false;
+        String accept = request.combined("Accept");
+        return accept != null && ImageAccept.lists(accept, AVIF);
     }
 
-    private static String withoutParameters(@Nullable String value) {
-        return value == null
-                ? ""
-                : Tokens.lower(
-                        Tokens.trim(
-                                value.substring(0, Tokens.indexOf(value, ';', 0, value.length()))));
+    private static boolean isInline(String disposition) {
+        int end = Tokens.indexOf(disposition, ';', 0, disposition.length());
+        return Tokens.trim(disposition.substring(0, end)).equalsIgnoreCase("inline");
+    }
+
+    /**
+     * Returns the headers from which those of the copy are derived. An image without a usable
+     * entity tag gets one, because a date cannot tell the copy from the original in a revalidation.
+     *
+     * @param checksum the checksum of the original's bytes
+     */
+    public static Fields withTag(Fields original, int checksum) {
+        String tag = original.first("ETag");
+        return tag != null && tag.endsWith("\"")
+                ? original
+                : original.toBuilder()
+                        .set("ETag", "W/\"" + Integer.toHexString(checksum) + "\"")
+                        .build();
     }
 }

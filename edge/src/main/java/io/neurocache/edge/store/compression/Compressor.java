@@ -80,7 +80,7 @@ public final class Compressor implements AutoCloseable {
     public void requested(ObjectRef object) {
         Stage stage = object.head().stage();
         if (stage == Stage.QUICK && !bestLane.promote(object.keyHash())) {
-            add(bestLane, object, Position.FIRST, Compressor::isQuick, texts::addBest);
+            add(bestLane, object, Position.FIRST, Compressor::isQuick, Stage.DONE, texts::addBest);
         } else if (stage == Stage.PENDING
                 && isPending(object)
                 && !quickLane.promote(object.keyHash())
@@ -91,9 +91,11 @@ public final class Compressor implements AutoCloseable {
 
     private void addFirstCopies(ObjectRef object, Position position) {
         if (isLarge(object)) {
-            add(largeLane, object, position, it -> isPending(it) && isLarge(it), texts::addGzip);
+            Predicate<ObjectRef> needsIt = it -> isPending(it) && isLarge(it);
+            add(largeLane, object, position, needsIt, Stage.DONE, texts::addGzip);
         } else {
-            add(quickLane, object, position, it -> isPending(it) && !isLarge(it), this::addQuick);
+            Predicate<ObjectRef> needsIt = it -> isPending(it) && !isLarge(it);
+            add(quickLane, object, position, needsIt, Stage.DONE, this::addQuick);
         }
     }
 
@@ -121,9 +123,12 @@ public final class Compressor implements AutoCloseable {
             ObjectRef object,
             Position position,
             Predicate<ObjectRef> needsIt,
+            Stage afterFailure,
             CopyWriter.Change change) {
+        if (writer.isPutOff(object)) {
+            return;
+        }
         byte[] slabKey = object.slabKey();
-        Stage afterFailure = lane.equals(imageLane) ? Stage.CONVERTED : Stage.DONE;
         lane.add(
                 object.head().routeIdentity(),
                 object.keyHash(),
@@ -139,7 +144,8 @@ public final class Compressor implements AutoCloseable {
     /** Queues an image of the given site for conversion, unless that has been tried already. */
     public void convert(ObjectRef object, String site) {
         if (images.isDue(object) && !imageLane.promote(object.keyHash())) {
-            add(imageLane, object, Position.FIRST, images::isDue, it -> images.add(it, site));
+            CopyWriter.Change change = it -> images.add(it, site);
+            add(imageLane, object, Position.FIRST, images::isDue, Stage.CONVERTED, change);
         }
     }
 

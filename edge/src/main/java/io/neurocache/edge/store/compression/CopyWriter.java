@@ -1,10 +1,12 @@
 package io.neurocache.edge.store.compression;
 
+import io.neurocache.base.LruTable;
 import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.CompressedCopies.Copy;
@@ -20,13 +22,14 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
  * Adds copies to stored responses. It writes a new object that contains the original body followed
  * by the copies, and swaps it in unless the response has been purged or replaced in the meantime.
  *
- * <p>This class is thread-safe, and its methods block.
+ * <p>This class is thread-safe, and its methods block unless they say otherwise.
  */
 final class CopyWriter {
     /** The highest ratio of a copy's size to the content's size at which it is still stored. */
@@ -37,11 +40,33 @@ final class CopyWriter {
 
     private static final int MAX_ATTEMPTS = 3;
 
+    /** How long work on an object is put off after the slab had no space for its copies. */
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final int MAX_PUT_OFF_BYTES = 256 << 10;
+
+    private final SteadyClock clock;
     private final ResponseStore store;
     private final Variants variants;
     private final Cluster cluster;
     private final ErrorBarrier barrier;
     private volatile boolean isClosed;
+
+    /** When to try again, by an object's sequence number. Its own monitor guards the table. */
+    private final LruTable<Long> putOff = new LruTable<>(MAX_PUT_OFF_BYTES);
+
+    /** Reports that the slab has not taken the copies. */
+    private static final class NoSpaceException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /** Whether the object would exceed the size limit, so that trying again is pointless. */
+        private final boolean isLasting;
+
+        NoSpaceException(boolean isLasting) {
+            super("the slab has no space for the copies");
+            this.isLasting = isLasting;
+        }
+    }
 
     /**
      * A copy that is on the heap.
@@ -61,10 +86,11 @@ final class CopyWriter {
     }
 
     CopyWriter(EdgeContext context, StoredObjects objects) {
+        this.clock = context.clock();
         this.store = objects.store();
         this.variants = objects.variants();
         this.cluster = context.cluster();
-        this.barrier = new ErrorBarrier("compressing a response", context.clock()::nanoTime);
+        this.barrier = new ErrorBarrier("compressing a response", clock::nanoTime);
     }
 
     /**
@@ -97,14 +123,31 @@ final class CopyWriter {
         return object.head().verdict(cluster.activePurges(), object.cacheKey()) != Verdict.CURRENT;
     }
 
+    /** Returns whether the change has been made or put off. */
     private boolean tryApply(Change change, ObjectRef object) {
         try {
             return change.apply(object);
-        } catch (IOException noSpaceOrClosed) {
+        } catch (NoSpaceException e) {
+            if (e.isLasting || !object.isCurrent()) {
+                return false;
+            }
+            synchronized (putOff) {
+                putOff.put(Long.toString(object.sequence()), clock.nanoTime() + RETRY_NANOS, 0);
+            }
+            return true;
+        } catch (IOException | RuntimeException | Error e) {
+            if (!(isClosed && e instanceof IOException)) {
+                barrier.report(e);
+            }
             return false;
-        } catch (RuntimeException | Error e) {
-            barrier.report(e);
-            return false;
+        }
+    }
+
+    /** Returns whether the slab has recently been too full for an object's copies. Never blocks. */
+    boolean isPutOff(ObjectRef object) {
+        synchronized (putOff) {
+            Long retryNanos = putOff.get(Long.toString(object.sequence()));
+            return retryNanos != null && clock.nanoTime() - retryNanos < 0;
         }
     }
 
@@ -175,24 +218,34 @@ final class CopyWriter {
         }
     }
 
-    private boolean publish(ObjectRef object, SlabWriter writer, Stage stage, List<Copy> copies) {
+    private boolean publish(ObjectRef object, SlabWriter writer, Stage stage, List<Copy> copies)
+            throws NoSpaceException {
         int checksum = copies.isEmpty() ? 0 : object.checksum();
         byte[] meta = object.head().withCopies(new CompressedCopies(stage, copies, checksum));
         // If the original became corrupt while it was being copied, publishing would give corrupt
         // data a valid checksum.
-        return object.verify()
-                && variants.replaceBody(
-                        object, writer, meta, object.cacheKey(), cluster.activePurges());
+        if (!object.verify()) {
+            return false;
+        }
+        if (!variants.replaceBody(
+                object, writer, meta, object.cacheKey(), cluster.activePurges())) {
+            throw new NoSpaceException(/* isLasting= */ false);
+        }
+        return true;
     }
 
     /** Returns a sink that fails once this writer is closed, so that long work ends at shutdown. */
     ResponseStore.ByteSink whileOpen(OutputStream encoder) {
         return (bytes, offset, length) -> {
-            if (isClosed) {
-                throw new IOException("the slab is about to be closed");
-            }
+            checkOpen();
             encoder.write(bytes, offset, length);
         };
+    }
+
+    private void checkOpen() throws IOException {
+        if (isClosed) {
+            throw new IOException("the slab is about to be closed");
+        }
     }
 
     boolean isClosed() {
@@ -210,7 +263,7 @@ final class CopyWriter {
      */
     private final class SlabOutput extends OutputStream {
         private final SlabWriter writer;
-        private boolean failed;
+        private WriteResult result = WriteResult.OK;
 
         SlabOutput(SlabWriter writer) {
             this.writer = writer;
@@ -223,13 +276,12 @@ final class CopyWriter {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            failed =
-                    failed
-                            || isClosed
-                            || writer.write(ByteBuffer.wrap(bytes, offset, length))
-                                    != WriteResult.OK;
-            if (failed) {
-                throw new IOException("the slab is full or is about to be closed");
+            checkOpen();
+            if (result == WriteResult.OK) {
+                result = writer.write(ByteBuffer.wrap(bytes, offset, length));
+            }
+            if (result != WriteResult.OK) {
+                throw new NoSpaceException(result == WriteResult.TOO_LARGE);
             }
         }
     }

@@ -60,12 +60,17 @@ final class Dictionaries {
         return version.id() == dictionary || version.id() == DictionaryRules.NONE;
     }
 
-    /** Returns the deltas from a file's last versions, and records the content as the latest. */
-    List<NewCopy> addVersion(Content content) {
+    /**
+     * Returns the deltas from a file's last versions, and records the content as the latest.
+     *
+     * @param wholeLength the size of the smallest whole copy, which a delta has to beat
+     */
+    List<NewCopy> addVersion(Content content, long wholeLength) {
         ObjectRef object = content.object();
         String key = object.cacheKey();
         List<NewCopy> deltas = new ArrayList<>();
-        if (!DictionaryRules.getsDeltas(key, object.head().response())) {
+        if (!DictionaryRules.getsDeltas(key, object.head().response())
+                || !Encoders.hasMemoryFor(content.length())) {
             return deltas;
         }
         load();
@@ -75,7 +80,7 @@ final class Dictionaries {
             if (deltas.size() < PREPARED_DELTAS
                     && !version.slabKey().equals(own)
                     && isNew.test(version.id())) {
-                NewCopy delta = delta(content, version, isNew, Encoders.QUICK);
+                NewCopy delta = delta(content, version, isNew, Encoders.QUICK, wholeLength);
                 if (delta != null) {
                     deltas.add(delta);
                 }
@@ -87,13 +92,20 @@ final class Dictionaries {
         return deltas;
     }
 
-    /** Returns the delta from one dictionary, or null if no stored version is that dictionary. */
+    /**
+     * Returns the delta from one dictionary, which is empty if there is no useful one. Returns null
+     * if no stored version is that dictionary.
+     */
     @Nullable NewCopy delta(Content content, long dictionary, int quality) {
+        if (!Encoders.hasMemoryFor(content.length())) {
+            return new NewCopy(ContentCoding.DICTIONARY, FinishedWork.NOTHING, dictionary);
+        }
         load();
+        long wholeLength = content.object().smallestWholeLength();
         for (Version version : versions.of(content.object().cacheKey())) {
             NewCopy delta =
                     mayBe(version, dictionary)
-                            ? delta(content, version, id -> id == dictionary, quality)
+                            ? delta(content, version, id -> id == dictionary, quality, wholeLength)
                             : null;
             if (delta != null) {
                 return delta;
@@ -116,12 +128,28 @@ final class Dictionaries {
         }
     }
 
-    /** Reads a version and updates the table. Returns null if it is unusable or not wanted. */
+    /**
+     * Returns a remembered delta, or else reads the version and updates the table. Returns null if
+     * the version is unusable or not wanted.
+     */
     private @Nullable NewCopy delta(
-            Content content, Version version, LongPredicate isWanted, int quality) {
+            Content content,
+            Version version,
+            LongPredicate isWanted,
+            int quality,
+            long wholeLength) {
         try (ObjectRef object = store.acquire(CacheKey.bytes(version.slabKey()))) {
-            Content dictionary = object != null && isUsable(object) ? Content.of(object) : null;
-            if (dictionary == null) {
+            if (object == null || !isUsable(object)) {
+                versions.remove(version);
+                return null;
+            }
+            byte[] known = finished.find(name(content, version.id(), quality));
+            if (known != null) {
+                object.recordUse();
+                return new NewCopy(ContentCoding.DICTIONARY, known, version.id());
+            }
+            Content dictionary = object.verify() ? Content.of(object) : null;
+            if (dictionary == null || !Encoders.hasMemoryFor(dictionary.length())) {
                 versions.remove(version);
                 return null;
             }
@@ -132,9 +160,14 @@ final class Dictionaries {
             if (!isWanted.test(id)) {
                 return null;
             }
-            dictionary.object().recordUse();
-            return new NewCopy(ContentCoding.DICTIONARY, encode(content, dictionary, quality), id);
+            object.recordUse();
+            byte[] delta = encode(content, dictionary, quality, wholeLength);
+            return new NewCopy(ContentCoding.DICTIONARY, delta, id);
         }
+    }
+
+    private static String name(Content content, long dictionary, int quality) {
+        return content.name() + " from " + dictionary + " at " + quality;
     }
 
     /** A response for one session is left out, because a delta could confirm a guess about it. */
@@ -144,15 +177,19 @@ final class Dictionaries {
         return DictionaryRules.isAdvertised(key, head.fields())
                 && !Tokens.has(head.fields(), "Vary", "Cookie")
                 && head.verdict(cluster.activePurges(), key) != Verdict.PURGED
-                && !variants.isPurging(key)
-                && object.verify();
+                && !variants.isPurging(key);
     }
 
-    private byte[] encode(Content content, Content dictionary, int quality) {
+    private byte[] encode(Content content, Content dictionary, int quality, long wholeLength) {
         try {
             return finished.get(
-                    content.name() + " from " + dictionary.name() + " at " + quality,
-                    () -> DeltaEncoder.encode(content, dictionary, quality, writer));
+                    name(content, dictionary.dictionaryId(), quality),
+                    () -> {
+                        byte[] delta = DeltaEncoder.encode(content, dictionary, quality, writer);
+                        return TextCopies.isUseful(delta, wholeLength)
+                                ? delta
+                                : FinishedWork.NOTHING;
+                    });
         } catch (IOException e) {
             if (!writer.isClosed()) {
                 LOG.warn(

@@ -30,6 +30,9 @@ final class Encoders {
 
     private static final int BUFFER_BYTES = 16 * 1024;
 
+    /** Deltas and the best quality need dozens of times a file's size in native memory. */
+    private static final int HEAP_PER_COSTLY_BYTE = 64;
+
     private static final boolean HAS_BROTLI = load();
 
     private Encoders() {}
@@ -55,6 +58,15 @@ final class Encoders {
 
     static boolean hasBrotli() {
         return HAS_BROTLI;
+    }
+
+    /** Returns whether this node has the memory for a delta or the best quality at this size. */
+    static boolean hasMemoryFor(int length) {
+        return hasMemoryFor(length, Runtime.getRuntime().maxMemory());
+    }
+
+    static boolean hasMemoryFor(int length, long heapBytes) {
+        return length <= heapBytes / HEAP_PER_COSTLY_BYTE;
     }
 
     /** Opens a Brotli encoder, which the caller must close. */

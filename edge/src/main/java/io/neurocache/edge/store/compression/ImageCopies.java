@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives stored images their AVIF copy. This class is thread-safe. */
 final class ImageCopies {
-    /** How long no image is read after the converter has turned out to be unavailable. */
+    /**
+     * How long no image is read after the converter has turned out to be unavailable. Its own
+     * back-off comes too late for that: without libvips, each hit would read and hash its image.
+     */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final CopyWriter writer;

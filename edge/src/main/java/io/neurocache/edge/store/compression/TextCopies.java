@@ -60,6 +60,7 @@ final class TextCopies {
                 return false;
             }
             if (best == null
+                    && Encoders.hasMemoryFor(content.length())
                     && CompressionRules.deservesBestBrotli(
                             object.cacheKey(), object.head().response())) {
                 stage = Stage.QUICK;
@@ -70,7 +71,8 @@ final class TextCopies {
             copies.add(new NewCopy(ContentCoding.GZIP, gzip(content)));
         }
         if (Encoders.hasBrotli()) {
-            copies.addAll(dictionaries.addVersion(content));
+            long wholeLength = Math.min(object.bodyLength(), copies.getFirst().bytes().length);
+            copies.addAll(dictionaries.addVersion(content, wholeLength));
         }
         List<NewCopy> useful = useful(object, copies);
         boolean isWritten = writer.write(object, stage, useful);
@@ -92,7 +94,7 @@ final class TextCopies {
     /** Replaces the quick Brotli copy and the latest delta with the smallest possible ones. */
     boolean addBest(ObjectRef object) throws IOException {
         Content content = Encoders.hasBrotli() ? Content.of(object) : null;
-        if (content == null) {
+        if (content == null || !Encoders.hasMemoryFor(content.length())) {
             return false;
         }
         byte[] best = brotli(content, slowWork, Encoders.BEST);
@@ -139,9 +141,9 @@ final class TextCopies {
         return writer.write(object, object.head().stage(), useful(object, copies));
     }
 
-    /** Returns whether a delta is enough of an improvement on what an object offers already. */
-    static boolean isUseful(byte[] delta, ObjectRef object) {
-        return delta.length > 0 && delta.length <= object.smallestWholeLength() * MAX_DELTA_RATIO;
+    /** Returns whether a delta is enough of an improvement on the smallest whole copy. */
+    static boolean isUseful(byte[] delta, long wholeLength) {
+        return delta.length > 0 && delta.length <= wholeLength * MAX_DELTA_RATIO;
     }
 
     /** Returns the copies that are worth their space. The deltas must come last. */
@@ -151,8 +153,11 @@ final class TextCopies {
         for (NewCopy copy : copies) {
             int length = copy.bytes().length;
             boolean isDelta = copy.coding() == ContentCoding.DICTIONARY;
-            double limit = isDelta ? smallest * MAX_DELTA_RATIO : object.bodyLength() - 1;
-            if (length > 0 && length <= limit && kept.size() < CompressedCopies.MAX_COPIES) {
+            boolean isSmaller =
+                    isDelta
+                            ? isUseful(copy.bytes(), smallest)
+                            : length > 0 && length < object.bodyLength();
+            if (isSmaller && kept.size() < CompressedCopies.MAX_COPIES) {
                 kept.add(copy);
                 smallest = isDelta ? smallest : Math.min(smallest, length);
             }

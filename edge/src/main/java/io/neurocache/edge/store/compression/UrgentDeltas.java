@@ -77,7 +77,11 @@ final class UrgentDeltas implements AutoCloseable {
     }
 
     private void work() {
-        Request request = waiting.remove();
+        Request request = waiting.poll();
+        if (request == null) {
+            // It has shared the result of an earlier request.
+            return;
+        }
         try (ObjectRef _ = request.object()) {
             if (hasBudget()) {
                 budget.run(WorkBudget.Kind.QUICK, () -> serve(request));
@@ -94,22 +98,38 @@ final class UrgentDeltas implements AutoCloseable {
                 content == null
                         ? null
                         : dictionaries.delta(content, request.dictionary(), Encoders.QUICK);
-        if (content == null || delta == null || !TextCopies.isUseful(delta.bytes(), object)) {
+        if (content == null
+                || delta == null
+                || !TextCopies.isUseful(delta.bytes(), object.smallestWholeLength())) {
             // A dictionary that is missing may still arrive, and the table of versions shows that.
             if (content == null || delta != null) {
                 synchronized (useless) {
                     useless.put(request.dictionary() + object.cacheKey(), true, 0);
                 }
             }
-            request.receiver().accept(FinishedWork.NOTHING);
+            answer(request, FinishedWork.NOTHING);
             return;
         }
-        request.receiver().accept(delta.bytes());
+        answer(request, delta.bytes());
         writer.change(
                 object.slabKey(),
                 current -> hasRoomFor(current, delta),
                 Stage.DONE,
                 current -> texts.addDelta(current, content, delta));
+    }
+
+    /** Gives a result to a request, and to all that wait for the same object and dictionary. */
+    private void answer(Request request, byte[] delta) {
+        request.receiver().accept(delta);
+        for (Request other : List.copyOf(waiting)) {
+            if (other.dictionary() == request.dictionary()
+                    && other.object().sequence() == request.object().sequence()
+                    && waiting.remove(other)) {
+                try (ObjectRef _ = other.object()) {
+                    other.receiver().accept(delta);
+                }
+            }
+        }
     }
 
     /** An object that is still pending gets its deltas together with its other copies. */

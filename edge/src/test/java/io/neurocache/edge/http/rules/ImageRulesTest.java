@@ -64,7 +64,7 @@ class ImageRulesTest {
             delimiter = '|',
             textBlock =
                     """
-                    Accept         | image/jxl, IMAGE/AVIF;q=0.5 | true
+                    Accept         | image/jxl, image/avif       | true
                     Accept         | image/avif; q=0.000, */*    | false
                     Accept         | image/webp,image/*,*/*      | false
                     Sec-Fetch-Dest | document                    | false

@@ -1,6 +1,7 @@
 package io.neurocache.edge.store.compression;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.aayushatharva.brotli4j.Brotli4jLoader;
@@ -24,6 +25,13 @@ class EncodersTest {
     @Test
     void brotliIsAvailable() {
         assertTrue(Encoders.hasBrotli());
+    }
+
+    @Test
+    void theSizeLimitForCostlyWorkFollowsTheHeap() {
+        assertTrue(Encoders.hasMemoryFor(2_600_000, 220 << 20));
+        assertFalse(Encoders.hasMemoryFor(2_600_000, 128 << 20));
+        assertTrue(Encoders.hasMemoryFor(8 << 20, 512 << 20));
     }
 
     private static String classPath() {
