@@ -68,8 +68,8 @@ public record CompressedCopies(Stage stage, List<Copy> list, int checksum) {
         List<Fields> all = new ArrayList<>(List.of(original));
         Fields source =
                 stage == Stage.CONVERTED ? ImageRules.withTag(original, checksum) : original;
-        list.forEach(copy ->
-                all.add(CompressionRules.ofCopy(source, copy.coding(), copy.dictionary())));
+        list.forEach(
+                copy -> all.add(CompressionRules.ofCopy(source, copy.coding(), copy.dictionary())));
         return all;
     }
 

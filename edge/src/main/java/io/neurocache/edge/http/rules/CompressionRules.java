@@ -60,8 +60,8 @@ public final class CompressionRules {
                     "image/x-icon");
 
     /**
-     * The digest and signature headers that describe the exact bytes. Trailer is included
-     * because it may announce a digest or signature.
+     * The digest and signature headers that describe the exact bytes. Trailer is included because
+     * it may announce a digest or signature.
      */
     static final List<String> INTEGRITY_HEADERS =
             List.of(

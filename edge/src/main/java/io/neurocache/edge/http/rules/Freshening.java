@@ -31,7 +31,8 @@ public record Freshening(ResponseHead head, Freshness freshness, SharingRules.De
     /**
      * Returns whether the validators in a 304 match the stored response (RFC 9111 §4.3.4). If they
      * do not, the request must be repeated without preconditions. Tags are compared weakly, as the
-     * origin has compared them: nginx weakens the tag of a file that it compresses, but not in a 304.
+     * origin has compared them: nginx weakens the tag of a file that it compresses, but not in a
+     * 304.
      */
     public static boolean validates(ResponseHead notModified, ResponseHead stored) {
         String tag = notModified.fields().first("ETag");

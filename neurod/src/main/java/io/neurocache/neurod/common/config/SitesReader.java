@@ -90,7 +90,8 @@ final class SitesReader {
                 site -> {
                     site.require("hosts");
                     // A site cannot refuse the requests for an unknown host, and a wildcard might
-                    // serve them without its rules. A host's error therefore affects the whole file.
+                    // serve them without its rules. A host's error therefore affects the whole
+                    // file.
                     List<String> hosts = site.strings("hosts", SitesReader::host);
                     site.errors.startSite();
                     add(site, "hosts", readSite(site, hosts, site.line("hosts")));
