@@ -18,9 +18,10 @@ rect.other { fill: var(--other); }
 """
 
 
-def row(page, *names):
-    """Returns the cells of the first row in a benchmark's tables that has all the names, keyed by their columns."""
-    lines = [line for line in (HERE.parent / "benchmarks" / page).read_text().splitlines() if line.startswith("| ")]
+def row(page, *names, table=""):
+    """Returns the cells of the first row that has all the names, from the table whose heading starts with `table`."""
+    text = (HERE.parent / "benchmarks" / page).read_text()
+    lines = [line for line in text[text.index("\n| " + table):].splitlines() if line.startswith("| ")]
     head, *rows = [[cell.strip() for cell in line.strip("|").split("|")] for line in lines]
     return next(dict(zip(head, cells)) for cells in rows if set(names) <= set(cells))
 
@@ -30,7 +31,7 @@ def waiting_percent(cache):
 
 
 def paint_seconds(server):
-    return int(row("pages.md", server)["largest paint, ms"].replace(",", "")) / 1000
+    return int(row("pages.md", server, table="return")["largest paint, ms"].split()[0].replace(",", "")) / 1000
 
 
 def failed_percent(front):
@@ -46,7 +47,7 @@ def panels():
     flood = ["nginx, common limits", "nginx, expert", "node, `max-requests: 5`"]
     return [
         ("Views that wait for the app", "in a WordPress week with edits", "{:.0f}%", [*map(waiting_percent, week)]),
-        ("Largest paint", "on a slow phone link", "{:.1f} s", [*map(paint_seconds, ["common, h2", "best, h2", "node, h2"])]),
+        ("Largest paint", "on a phone, after a deployment", "{:.1f} s", [*map(paint_seconds, ["common, h2", "best, h2", "node, h2"])]),
         ("Views that fail", "in a flood of simple scrapers", "{:.0f}%", [*map(failed_percent, flood)]),
     ]
 

@@ -39,12 +39,15 @@ final class HeapTrimmer implements Runnable {
     @Override
     public void run() {
         long collections = 0;
+        boolean isConcurrent = false;
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             collections += collector.getCollectionCount();
+            // The serial and parallel collectors would stop the node for a full collection.
+            isConcurrent |= collector.getName().startsWith("G1");
         }
         boolean isCalm = collections - earlierCollections <= MAX_COLLECTIONS;
         earlierCollections = collections;
-        if (isCalm && Runtime.getRuntime().totalMemory() > initialBytes) {
+        if (isConcurrent && isCalm && Runtime.getRuntime().totalMemory() > initialBytes) {
             System.gc();
         }
     }

@@ -1,5 +1,7 @@
 package io.neurocache.edge.cache;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.HttpDate;
@@ -31,6 +33,9 @@ final class FileChecks {
     private final SteadyClock clock;
     private final OriginClient origins;
     private final AtomicReferenceArray<@Nullable Check> checks = new AtomicReferenceArray<>(SLOTS);
+
+    /** The slots that a check is running for, so that a stalled disk gets one for each file. */
+    private final Set<Integer> running = ConcurrentHashMap.newKeySet();
 
     /**
      * A check that has found a file unchanged.
@@ -65,7 +70,8 @@ final class FileChecks {
     }
 
     /**
-     * Starts checking the file of an expired copy, unless only a fill can renew it.
+     * Starts checking the file of an expired copy, unless only a fill can renew it. Requests that
+     * arrive during a check are also left to a fill, which they share.
      *
      * @param copy the stored response. Returning true takes ownership of the reference.
      * @param lookAgain runs after the check, whatever its result, if the client is still there
@@ -73,7 +79,7 @@ final class FileChecks {
     boolean start(Exchange exchange, CacheRequest request, ObjectRef copy, Runnable lookAgain) {
         long millis = clock.millis();
         String tag = isForDirectory(request) ? tagToCheck(copy.head(), millis) : null;
-        if (tag == null) {
+        if (tag == null || !running.add(slot(copy.sequence()))) {
             return false;
         }
         var check = new Check(copy.sequence(), millis, HttpDate.format(clock.wallMillis()));
@@ -89,6 +95,7 @@ final class FileChecks {
                     if (isUnchanged) {
                         checks.set(slot(check.sequence()), check);
                     }
+                    running.remove(slot(check.sequence()));
                     if (!isGone.get()) {
                         lookAgain.run();
                     }

@@ -99,6 +99,21 @@ class FileChecksTest {
     }
 
     @Test
+    void requestsThatArriveDuringACheckShareOneFill() throws Exception {
+        storeAndExpire("/");
+        rig.holdWorkers("edge-files");
+        var checking = rig.begin("/");
+        var filling = rig.begin("/");
+        var joining = rig.begin("/");
+        rig.settle();
+        rig.releaseWorkers();
+
+        assertThat(checking.get().body()).isEqualTo("home");
+        assertThat(header(filling.get(), "Cache-Status")).contains("fwd=stale");
+        assertThat(header(joining.get(), "Cache-Status")).contains("collapsed");
+    }
+
+    @Test
     void theCopyIsServedIfTheDiskHangsDuringACheck() throws Exception {
         storeAndExpire("/css/a.css");
         rig.holdWorkers("edge-files");

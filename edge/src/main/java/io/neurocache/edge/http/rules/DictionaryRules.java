@@ -51,16 +51,18 @@ public final class DictionaryRules {
                     "(?<=-)(?=[\\w-]{8}\\.)(?=[\\w-]*[A-Z])(?=[\\w-]*[a-z])[\\w-]{8}"
                             + "|[A-Za-z0-9]{8,}+");
 
-    /** Matches a part like {@code bootstrap5} or {@code Page-v12}, unless it is hexadecimal. */
+    /** Matches a part like {@code Page-v12} or {@code html5shiv}, unless it is hexadecimal. */
     private static final Pattern NUMBERED_WORDS =
-            Pattern.compile("(?![0-9a-f]+$)[A-Z]?[a-z]*+\\d*+(?:[-_][A-Z]?[a-z]*+\\d*+)*+");
+            Pattern.compile(
+                    "(?![0-9a-f]+$)(?:[A-Z]?[a-z]*+\\d*+(?:[-_][A-Z]?[a-z]*+\\d*+)*+"
+                            + "|(?:[A-Z]?[a-z]{2,}+)++V?\\d++(?:[A-Z]?[a-z]{3,}+)*+)");
 
     private DictionaryRules() {}
 
     /**
      * Returns whether a path names a script or style sheet that is very unlikely to change in
      * place. A part of its name must have at least eight characters, and mix letters and digits
-     * without being a word and a number. This is stricter than {@link #pattern}, for which a wrong
+     * without being words and a number. This is stricter than {@link #pattern}, for which a wrong
      * guess does no harm.
      */
     public static boolean hasHash(String path) {

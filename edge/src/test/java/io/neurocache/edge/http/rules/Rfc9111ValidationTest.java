@@ -69,6 +69,16 @@ class Rfc9111ValidationTest {
         assertFalse(Freshening.validates(notModified("ETag", "\"a\""), ok()));
     }
 
+    @ParameterizedTest
+    @DisplayName("§4.3.4: a 304 may name a compressed response by the tag of its original")
+    @ValueSource(strings = {"W/\"a\"", "\"a-gzip\"", "\"a--gzip\""})
+    void tagOfTheOriginal(String own) {
+        ResponseHead stored = ok("ETag", own, "Content-Encoding", "gzip");
+        assertTrue(Freshening.validates(notModified("ETag", "\"a\""), stored));
+        assertFalse(Freshening.validates(notModified("ETag", "\"b\""), stored));
+        assertFalse(Freshening.validates(notModified("ETag", "\"a\""), ok("ETag", "\"a-gzip\"")));
+    }
+
     @Test
     @DisplayName("§4.3.4: a weak validator identifies a response by weak comparison")
     void weakValidator() {

@@ -69,6 +69,9 @@ public record RaftServerConfig(
     /** The heap that a client needs, which is twice the size of an idle plaintext connection. */
     private static final int HEAP_BYTES_PER_CLIENT = 3 << 10;
 
+    /** The heap for the server itself and for a full table of sessions, which has a fixed size. */
+    private static final long RESERVED_HEAP_BYTES = 24L << 20;
+
     public RaftServerConfig {
         members = List.copyOf(members);
         Check.argument(id >= 1, "id must be at least 1", id);
@@ -121,9 +124,10 @@ public record RaftServerConfig(
                 VersionRange.OF_BUILD);
     }
 
-    /** Lowers a limit on clients, so that their idle connections fit in half of a heap. */
+    /** Lowers a limit on clients, so that their idle connections fit in half of the spare heap. */
     static int clientsWithin(long heapBytes, int limit) {
-        return (int) Math.min(limit, heapBytes / HEAP_BYTES_PER_CLIENT);
+        long spareBytes = Math.max(heapBytes - RESERVED_HEAP_BYTES, heapBytes / 16);
+        return (int) Math.min(limit, spareBytes / HEAP_BYTES_PER_CLIENT);
     }
 
     /**

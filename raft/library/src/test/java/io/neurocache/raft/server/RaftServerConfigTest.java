@@ -8,11 +8,12 @@ import org.junit.jupiter.api.Test;
 class RaftServerConfigTest {
     @Test
     void aSmallHeapAdmits10000Clients() {
-        assertThat(RaftServerConfig.clientsWithin(32 << 20, 10_094)).isEqualTo(10_094);
+        assertThat(RaftServerConfig.clientsWithin(56 << 20, 10_094)).isEqualTo(10_094);
     }
 
     @Test
     void idleClientsCannotFillTheHeap() {
-        assertThat(RaftServerConfig.clientsWithin(24 << 20, 12_000)).isEqualTo(8192);
+        assertThat(RaftServerConfig.clientsWithin(48 << 20, 12_000)).isEqualTo(8192);
+        assertThat(RaftServerConfig.clientsWithin(24 << 20, 12_000)).isEqualTo(512);
     }
 }
