@@ -1,7 +1,5 @@
 package io.neurocache.edge.cache;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.HttpDate;
@@ -15,6 +13,8 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
