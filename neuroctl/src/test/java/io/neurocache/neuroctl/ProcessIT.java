@@ -167,6 +167,8 @@ class ProcessIT {
                 .filter(line -> line.contains("source: file:") || line.contains("source: jrt:"))
                 // The JVM does not cache the events of the JDK Flight Recorder.
                 .filter(line -> !line.contains("] jdk.internal.event."))
+                // The JDK copies a stack trace if the server closes before a client's TLS alert.
+                .filter(line -> !line.contains("] java.lang.StackTraceElement"))
                 .toList();
     }
 }
