@@ -398,7 +398,8 @@ final class FormatsIT {
                 .results()
                 .forEach(row -> listed.add(row.group(2) + ".java " + row.group(1)));
 
-        Pattern constant = Pattern.compile("static final \\w+ (?:FORMAT_)?VERSION = (\\d+);");
+        Pattern constant =
+                Pattern.compile("static final \\w+ (?:FORMAT_|SAVINGS_)?VERSION = (\\d+);");
         Set<String> defined = new TreeSet<>();
         for (String module :
                 List.of("slab", "raft/library", "raft/cluster", "edge", "predict", "neurod")) {
@@ -406,7 +407,7 @@ final class FormatsIT {
                     Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     Matcher found = constant.matcher(Files.readString(file));
-                    if (found.find()) {
+                    while (found.find()) {
                         defined.add(file.getFileName() + " " + found.group(1));
                     }
                 }

@@ -72,6 +72,7 @@ class NodeIT {
                     "prediction",
                     "joiner",
                     "cookie replicator",
+                    "image converter",
                     "reservation of localhost",
                     "metrics",
                     "events",
@@ -312,7 +313,7 @@ class NodeIT {
         DAMAGED_RAFT_DATA(5, "cannot open the Raft data: "),
         RAFT_PORT_IN_USE(5, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(13, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(14, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;
