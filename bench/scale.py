@@ -28,7 +28,7 @@ sys.dont_write_bytecode = True
 from launcher import ROOT, Failure, Node  # noqa: E402
 
 CASES = ["10x0", "100x0", "1000x0", "1x0", "1x1000", "1x10000"]
-OVER_LIMITS = [(1001, 0), (1, 10_001)]
+OVER_LIMITS = [(2001, 0), (1, 10_001)]
 BODY = bytes(1024)
 CONNECTIONS = 8
 HITS_PER_ROUND = 10_000
