@@ -34,7 +34,7 @@ final class FileChecks {
     private final OriginClient origins;
     private final AtomicReferenceArray<@Nullable Check> checks = new AtomicReferenceArray<>(SLOTS);
 
-    /** The slots that a check is running for, so that a stalled disk gets one for each file. */
+    /** The slots whose files are being checked. Each file has at most one check at a time. */
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
 
     /**
@@ -120,7 +120,7 @@ final class FileChecks {
                 : null;
     }
 
-    /** Returns the first target that a fill would ask the directory for. */
+    /** Returns the target that a fill would request from the directory first. */
     private static String fileOf(CacheRequest request) {
         String key = request.key();
         String target = CacheKey.isPage(key) ? CacheKey.target(key) : request.target();

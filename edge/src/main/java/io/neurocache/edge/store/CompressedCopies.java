@@ -62,7 +62,7 @@ public record CompressedCopies(Stage stage, List<Copy> list, int checksum) {
 
     /** Returns the headers of the original response, followed by the headers of each copy. */
     List<Fields> fields(Fields response) {
-        // An image gets its Vary header when it is sent, because a peer must not see it.
+        // Vary: Accept is added only when an image is sent, because peers must not get it.
         boolean isUnchanged = equals(NONE) || stage == Stage.CONVERTED;
         Fields original = isUnchanged ? response : CompressionRules.ofOriginal(response);
         List<Fields> all = new ArrayList<>(List.of(original));

@@ -118,7 +118,7 @@ public final class StoredHead {
     /** The index of the compressed copy that this instance represents, or {@link #ORIGINAL}. */
     private final int copy;
 
-    /** The value that replaces that of the stored Date header, or null; see {@link #renewedAt}. */
+    /** The date to send instead of the stored one, or null; see {@link #renewedAt}. */
     private @Nullable String date;
 
     private @Nullable Fields fields;

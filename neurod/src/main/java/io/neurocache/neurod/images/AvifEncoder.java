@@ -18,7 +18,7 @@ final class AvifEncoder {
     /** At this quality, people see no difference when they compare most images side by side. */
     private static final int QUALITY = 65;
 
-    /** Effort 2 needs 7% more bytes for the same quality, and effort 4 three times the CPU time. */
+    /** With an effort of 2, files are 7% larger. With 4, encoding takes three times as long. */
     private static final int EFFORT = 3;
 
     private static final String PROFILE = "icc-profile-data";

@@ -124,7 +124,7 @@ public final class ConverterSupervisor implements ImageConverter, AutoCloseable 
         return new Result.Unavailable(used);
     }
 
-    /** A busy machine or a signal may be at fault, so an image gets a second attempt. */
+    /** Allows an image a second attempt, because the first failure may have had another cause. */
     private Result failed(String site, byte[] original, String cause, Duration used) {
         if (!suspects.add(Arrays.hashCode(original))) {
             LOG.warn("an image of {} stays unconverted: {}", site, cause);

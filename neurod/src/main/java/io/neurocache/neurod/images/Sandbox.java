@@ -83,7 +83,7 @@ final class Sandbox {
             limit(arena, RLIMIT_CORE, 0);
             limit(arena, RLIMIT_CPU, MAX_CPU_SECONDS);
             limit(arena, RLIMIT_AS, numberAfter("VmSize:", "self/status") * 1024 + MAX_ADDED_BYTES);
-            // This limit counts all of the user's threads, of which the system's are a bound.
+            // This limit counts all of the user's threads, so start from the system's total.
             limit(arena, RLIMIT_NPROC, numberAfter("/", "loadavg") + MAX_ADDED_THREADS);
             require("prctl", PR_SET_NO_NEW_PRIVS, 1, 0, 0);
             long[] steps = filter.program((int) call("getpid", 0, 0, 0, 0));

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 record FileCheck(EdgeClock clock, Directory directory, String target, String tag) {
     private static final Logger LOG = LoggerFactory.getLogger(FileCheck.class);
 
-    /** A later answer would be outdated when it arrives. */
+    /** A check that takes longer than a copy's lifetime cannot renew the copy. */
     private static final long TIMEOUT_NANOS = DirectorySettings.LIFETIME.toNanos();
 
     /** Runs the check on a disk thread, and passes its result to {@code then} on the loop. */

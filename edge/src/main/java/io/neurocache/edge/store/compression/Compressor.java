@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 public final class Compressor implements AutoCloseable {
     private static final int MAX_QUICK_RESULT_BYTES = 4 << 20;
 
-    /** Slow work and deltas have a memory of their own, which a stream of pages cannot displace. */
+    /** The results of slow work and deltas are kept apart, so that pages cannot displace them. */
     private static final int MAX_SLOW_RESULT_BYTES = 8 << 20;
 
     private final CopyWriter writer;

@@ -108,7 +108,7 @@ final class TextCopies {
         return writer.write(object, Stage.DONE, useful(object, copies));
     }
 
-    /** Most returning browsers have the previous version, whose delta is the first. */
+    /** Recompresses the delta from the previous version, which most returning browsers have. */
     private void improveLatestDelta(Content content, List<NewCopy> copies) {
         NewCopy quick =
                 copies.stream()

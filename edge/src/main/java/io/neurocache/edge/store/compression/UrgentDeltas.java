@@ -79,7 +79,7 @@ final class UrgentDeltas implements AutoCloseable {
     private void work() {
         Request request = waiting.poll();
         if (request == null) {
-            // It has shared the result of an earlier request.
+            // This request has already got the result of an earlier one.
             return;
         }
         try (ObjectRef _ = request.object()) {

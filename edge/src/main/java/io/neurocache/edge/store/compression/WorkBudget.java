@@ -20,7 +20,7 @@ final class WorkBudget {
     private static final long MAX_RESERVE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long MAX_SURPLUS_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** The balance at which work resumes, so that a spent budget does not wake threads often. */
+    /** The CPU time that must be available before paused work resumes, to avoid wake-ups. */
     private static final long RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final EdgeClock clock;
