@@ -172,8 +172,9 @@ def load_generator(node, **settings):
 def load(node, options):
     with node.running("--limit", "max-connections=400",
                       java_options="-XX:NativeMemoryTracking=summary" if options.owners else ""):
+        pace = {"inflight": options.in_flight} if options.in_flight else {"rate": options.rate}
         command = load_generator(node, connections=options.writers, silent=CLIENTS - options.writers,
-                                 rate=options.rate, warmup=options.warm_up, seconds=options.seconds)
+                                 warmup=options.warm_up, seconds=options.seconds, **pace)
         memory, owners = [], ""
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as clients:
             while clients.poll() is None:
@@ -241,6 +242,7 @@ def main():
     parser.add_argument("--port", type=int, default=22100, help="the first of the node's three ports (default: 22100)")
     parser.add_argument("--rounds", type=int, default=9, help="restart: the number of restarts (default: 9)")
     parser.add_argument("--rate", type=int, default=101_000, help="load: puts per second (default: 101000)")
+    parser.add_argument("--in-flight", type=int, metavar="PUTS", help="load: instead of a fixed rate, each writer keeps this many puts in flight")
     parser.add_argument("--writers", type=int, default=100, help="load: how many of the clients send puts (default: 100)")
     parser.add_argument("--warm-up", type=int, default=40, metavar="SECONDS", help="load: the length of the warm-up (default: 40)")
     parser.add_argument("--seconds", type=int, default=30, help="load: how many seconds to measure for (default: 30)")
