@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Measures the speed of one large download over a fast, long link, from a node and from nginx.
 
-All servers serve the same folder, and take turns in each round. docs/benchmarks/pages.md describes their settings.
+All servers serve the same folder, and take turns in each round. pages.py describes their settings.
+The script raises the socket buffers, because Linux's defaults would hold all servers to the same low speed.
 
 On Debian: apt install nginx nghttp2-client ngtcp2-client openssl iproute2
 """

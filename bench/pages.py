@@ -3,7 +3,23 @@
 
 The script prints the median times until the first contentful paint, the largest contentful paint and
 the load event, for a first visit to a gallery and for the return to an application after a deployment.
-The servers take turns in each round. docs/benchmarks/pages.md describes the pages and the servers.
+The servers take turns in each round. Every visit starts a new browser, with a window of 500 by 900
+pixels. The times include the handshake but no DNS lookup, and KB counts the bodies plus 300 bytes
+per response. page_content.py defines the pages. The servers all use TLS 1.3:
+
+  debian   nginx with HTTP/2 and Debian's settings, which compress only HTML and state no lifetimes
+  common   the same, with gzip for style sheets and scripts
+  best     nginx with Brotli copies, lifetimes of a year, small TLS records, tcp_notsent_lowat and
+           a larger initial TCP window, and with HTTP/3 if the program supports it
+  avif     the same, with prepared AVIF copies of the node's quality
+  node     a node with default settings and a warm cache, whose origin gives the lifetimes of best
+  images   the same with images: on
+  folder   a node that serves the folder itself
+
+The link has a constant rate and loses packets at random, unlike a mobile network. The browser uses
+HTTP/3 from its first request, and the nodes have made their copies beforehand. Repeat visits mostly
+compare lifetimes, and only the paints of the lazy page are comparable. The folder gets no delta for
+the default application, because the hash in the name of its first script has no digit.
 
 A run takes about five minutes. The fonts come from web/node_modules, so run bin/build first. The
 first run downloads the application with npm.

@@ -1,4 +1,4 @@
-"""Compares a node with nginx and Varnish on an ordinary day of a real site. See docs/internals/testing.md."""
+"""Compares a node with nginx and Varnish on an ordinary day of a real site. See README.md in this folder."""
 
 import ctypes
 import multiprocessing

@@ -80,7 +80,7 @@
 
   <profiles>
     <!-- Runs mutation testing on the Raft core, using its unit tests and a short simulation. See
-         docs/internals/raft-simulation.md. -->
+         docs/internals/testing.md. -->
     <profile>
       <id>mutate-core</id>
       <properties>

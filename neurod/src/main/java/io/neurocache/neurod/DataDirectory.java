@@ -522,7 +522,7 @@ public final class DataDirectory implements AutoCloseable {
                 (kind == StorageException.Kind.FOREIGN_FILE
                                 ? "check --id, --data-dir and nodes.yaml; "
                                 : "")
-                        + "docs/internals/raft-storage.md explains how to recover from corrupt Raft"
+                        + "docs/internals/raft.md explains how to recover from corrupt Raft"
                         + " data";
         boolean isOtherVersion = kind == StorageException.Kind.OTHER_VERSION;
         return StartException.of(

@@ -9,8 +9,13 @@ import java.util.List;
 
 /**
  * A WooCommerce shop with its editor, its buyers and its readers, behind a firewall that at times
- * bans the nodes. It checks what the readers get against the rules that are listed in
- * docs/internals/edge-simulation.md. Single-threaded.
+ * bans the nodes. It checks what the readers get. Single-threaded.
+ *
+ * <ul>
+ *   <li>{@code EditedPagesStayAway}: A read that starts after an edit was confirmed gets no page from before that edit, even if an order or an outage follows.
+ *   <li>{@code NoFirewallPage}: No reader gets the firewall's page.
+ *   <li>{@code TenHours}: Outside an outage, no hit is more than ten hours old.
+ * </ul>
  */
 final class Shop {
     static final String HOST = "shop.example.com";

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /**
  * The interface through which the node submits purges to its cluster and checks its lease. The
  * lease is the node's time-limited permission to serve from its cache, and expires if the node
- * loses contact with the cluster (see docs/internals/decisions/0009).
+ * loses contact with the cluster (see docs/internals/design.md).
  *
  * <p>Implementations must be thread-safe and must not block.
  */

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * A request related to leases. A lease is a node's time-limited permission to serve from its cache
- * (see docs/internals/decisions/0009).
+ * (see docs/internals/design.md).
  */
 public sealed interface LeaseRequest extends Request {
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates purges and leases across the nodes' caches. A lease is a node's time-limited
- * permission to serve from its cache (see docs/internals/decisions/0009). On every server, the
+ * permission to serve from its cache (see docs/internals/design.md). On every server, the
  * coordinator passes purges to the local cache and renews that cache's lease. On the leader, the
  * coordinator also grants leases to all members.
  */

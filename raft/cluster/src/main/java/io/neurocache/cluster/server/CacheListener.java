@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The interface through which a server controls its local HTTP cache, also called its edge. The
  * cache receives purges in log order, as well as leases, which are time-limited permissions to
- * serve cached content (see docs/internals/decisions/0009).
+ * serve cached content (see docs/internals/design.md).
  *
  * <p>All methods are called on the server's event loop and must not block. {@link #opened} and
  * {@link #restored} are called before the server starts listening.

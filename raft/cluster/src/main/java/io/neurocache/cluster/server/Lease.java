@@ -1,7 +1,7 @@
 package io.neurocache.cluster.server;
 
 /**
- * A node's time-limited permission to serve from its cache (see docs/internals/decisions/0009). All
+ * A node's time-limited permission to serve from its cache (see docs/internals/design.md). All
  * times refer to the node's own monotonic clock.
  *
  * @param staleNanos the grace period after the lease expires, during which the node may still serve

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Obtains and renews the {@link Lease} that allows this node to serve from its cache (see
- * docs/internals/decisions/0009). After each start, the node first registers as a {@link
+ * docs/internals/design.md). After each start, the node first registers as a {@link
  * LeaseHolder}. It then renews the lease every second, and also immediately after applying a purge,
  * because a renewal request acknowledges the purge. An idle node without peers renews less often,
  * because its event loop runs less often.

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * Tracks how long each {@link LeaseHolder} may still serve from its cache and which purges it has
- * acknowledged (see docs/internals/decisions/0009). The table does not keep any state for
+ * acknowledged (see docs/internals/design.md). The table does not keep any state for
  * individual purges.
  *
  * <p>The leader measures a lease from the moment the lease request <em>arrived</em>, whereas the

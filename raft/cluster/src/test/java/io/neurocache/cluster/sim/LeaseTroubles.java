@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * come on top of {@link Troubles}. Single-threaded.
  */
 public final class LeaseTroubles {
-    /** Two clocks may differ by 1 % (docs/internals/decisions/0009). */
+    /** Two clocks may differ by 1 %, as the purge guarantee assumes. */
     private static final int MAX_SKEW_PERMILLE = 5;
 
     private static final int FENCE_TIMEOUT_MILLIS = 1_000;

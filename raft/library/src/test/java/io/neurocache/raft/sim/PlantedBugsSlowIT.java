@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks that the simulator can find bugs: each known way to break Raft is planted in the code and
- * must be found. The results are summarized in docs/internals/raft-simulation.md.
+ * must be found. See docs/internals/testing.md.
  */
 class PlantedBugsSlowIT {
     private static final int SHOWN = 110;
