@@ -22,22 +22,37 @@ import org.jspecify.annotations.Nullable;
  * rules. Single-threaded.
  *
  * <ul>
- *   <li>{@code PrivateStaysPrivate}: A response with private or Set-Cookie reaches only one visitor.
- *   <li>{@code UnstoredAnswersTheVisitor}: Such a response, or the firewall's page, reaches a visitor only if it answers that visitor's request with all of its cookies.
- *   <li>{@code FormsKeepTheirCookie}: Under the generic preset, a page with a form arrives with its Set-Cookie.
- *   <li>{@code SessionsAreNotShared}: Under that preset, a session in a page's body reaches only one visitor.
- *   <li>{@code NoPageThatIsCutOff}: No visitor gets a page that was cut off in the answer to a node.
+ *   <li>{@code PrivateStaysPrivate}: A response with private or Set-Cookie reaches only one
+ *       visitor.
+ *   <li>{@code UnstoredAnswersTheVisitor}: Such a response, or the firewall's page, reaches a
+ *       visitor only if it answers that visitor's request with all of its cookies.
+ *   <li>{@code FormsKeepTheirCookie}: Under the generic preset, a page with a form arrives with its
+ *       Set-Cookie.
+ *   <li>{@code SessionsAreNotShared}: Under that preset, a session in a page's body reaches only
+ *       one visitor.
+ *   <li>{@code NoPageThatIsCutOff}: No visitor gets a page that was cut off in the answer to a
+ *       node.
  *   <li>{@code NoChallengeForTheNode}: No visitor gets the captcha for the nodes.
- *   <li>{@code NoRefusalOfTheNode}: No visitor gets the redirect or client error that turned away a node's own request.
- *   <li>{@code OnlyVisitorsShowAnOutage}: An old copy replaces an error only for a URL at which a visitor's complete request has received one.
- *   <li>{@code SignedInIsNeverShared}: No other visitor gets any part of the response to a request with a credential.
- *   <li>{@code GuessesComeFromTheNode}: An anonymous visitor's response reaches others only if the origin or the operator gave it a lifetime.
- *   <li>{@code NoGuessForTokens}: A node sends no request of its own for a URL with a token and no lifetime.
- *   <li>{@code SignedInGetOnlyPublic}: From other requests, a signed-in visitor gets only static files and public pages with a lifetime, even during an outage.
- *   <li>{@code OwnRequestsAreAnonymous}: A node's own request has the outside address, and no header of a visitor that Vary has not named.
- *   <li>{@code RightVariant}: A visitor gets the requested language if Vary names it, or if the node's request for a guessed page carried one.
- *   <li>{@code FirstVisitPassesThrough}: Until a URL has given a visitor a response that is not private, every request for it is a visitor's, with all of its cookies.
- *   <li>{@code NoRepeatedRequest}: A visitor's request reaches the application only once, apart from the retries and the requests for slices that this class allows.
+ *   <li>{@code NoRefusalOfTheNode}: No visitor gets the redirect or client error that turned away a
+ *       node's own request.
+ *   <li>{@code OnlyVisitorsShowAnOutage}: An old copy replaces an error only for a URL at which a
+ *       visitor's complete request has received one.
+ *   <li>{@code SignedInIsNeverShared}: No other visitor gets any part of the response to a request
+ *       with a credential.
+ *   <li>{@code GuessesComeFromTheNode}: An anonymous visitor's response reaches others only if the
+ *       origin or the operator gave it a lifetime.
+ *   <li>{@code NoGuessForTokens}: A node sends no request of its own for a URL with a token and no
+ *       lifetime.
+ *   <li>{@code SignedInGetOnlyPublic}: From other requests, a signed-in visitor gets only static
+ *       files and public pages with a lifetime, even during an outage.
+ *   <li>{@code OwnRequestsAreAnonymous}: A node's own request has the outside address, and no
+ *       header of a visitor that Vary has not named.
+ *   <li>{@code RightVariant}: A visitor gets the requested language if Vary names it, or if the
+ *       node's request for a guessed page carried one.
+ *   <li>{@code FirstVisitPassesThrough}: Until a URL has given a visitor a response that is not
+ *       private, every request for it is a visitor's, with all of its cookies.
+ *   <li>{@code NoRepeatedRequest}: A visitor's request reaches the application only once, apart
+ *       from the retries and the requests for slices that this class allows.
  * </ul>
  */
 final class PrivacyRules {

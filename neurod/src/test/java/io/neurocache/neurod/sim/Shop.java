@@ -12,7 +12,8 @@ import java.util.List;
  * bans the nodes. It checks what the readers get. Single-threaded.
  *
  * <ul>
- *   <li>{@code EditedPagesStayAway}: A read that starts after an edit was confirmed gets no page from before that edit, even if an order or an outage follows.
+ *   <li>{@code EditedPagesStayAway}: A read that starts after an edit was confirmed gets no page
+ *       from before that edit, even if an order or an outage follows.
  *   <li>{@code NoFirewallPage}: No reader gets the firewall's page.
  *   <li>{@code TenHours}: Outside an outage, no hit is more than ten hours old.
  * </ul>

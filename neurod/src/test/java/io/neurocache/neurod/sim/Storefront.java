@@ -16,14 +16,20 @@ import java.util.function.Consumer;
 
 /**
  * The pages and images without a lifetime that a node must not share without proof, together with
- * their visitors. They belong to the {@link Application}'s site if it has the generic preset. Single-threaded.
+ * their visitors. They belong to the {@link Application}'s site if it has the generic preset.
+ * Single-threaded.
  *
  * <ul>
- *   <li>{@code OnlyConfirmedPages}: A browser gets only a page that the origin has sent to a browser. On a warm site, it may also get one with the right title that the origin has rendered twice.
- *   <li>{@code ReferralsKeepTheirCookie}: A page that gives all guests the same cookie arrives with it.
+ *   <li>{@code OnlyConfirmedPages}: A browser gets only a page that the origin has sent to a
+ *       browser. On a warm site, it may also get one with the right title that the origin has
+ *       rendered twice.
+ *   <li>{@code ReferralsKeepTheirCookie}: A page that gives all guests the same cookie arrives with
+ *       it.
  *   <li>{@code EveryVoteCounts}: The response to a URL with a query reaches only one visitor.
- *   <li>{@code OwnPagesGetTheImage}: The site's own pages never get the placeholder that hotlinks and nodes get.
- *   <li>{@code OldEditionStaysAway}: A page whose refresh has differed does not return in an outage.
+ *   <li>{@code OwnPagesGetTheImage}: The site's own pages never get the placeholder that hotlinks
+ *       and nodes get.
+ *   <li>{@code OldEditionStaysAway}: A page whose refresh has differed does not return in an
+ *       outage.
  * </ul>
  */
 final class Storefront {

@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Obtains and renews the {@link Lease} that allows this node to serve from its cache (see
- * docs/internals/design.md). After each start, the node first registers as a {@link
- * LeaseHolder}. It then renews the lease every second, and also immediately after applying a purge,
- * because a renewal request acknowledges the purge. An idle node without peers renews less often,
- * because its event loop runs less often.
+ * docs/internals/design.md). After each start, the node first registers as a {@link LeaseHolder}.
+ * It then renews the lease every second, and also immediately after applying a purge, because a
+ * renewal request acknowledges the purge. An idle node without peers renews less often, because its
+ * event loop runs less often.
  *
  * <p>The node must never serve for longer than the leader assumes, even after a restart. It
  * therefore shortens and saves its lease <em>before</em> it reports the change to the leader.

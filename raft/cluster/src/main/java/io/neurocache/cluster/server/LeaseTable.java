@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * Tracks how long each {@link LeaseHolder} may still serve from its cache and which purges it has
- * acknowledged (see docs/internals/design.md). The table does not keep any state for
- * individual purges.
+ * acknowledged (see docs/internals/design.md). The table does not keep any state for individual
+ * purges.
  *
  * <p>The leader measures a lease from the moment the lease request <em>arrived</em>, whereas the
  * holder measures it from the moment the request was sent, so the lease always expires on the
