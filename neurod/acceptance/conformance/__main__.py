@@ -1,4 +1,4 @@
-"""Runs other projects' test suites against a node. See docs/reference/conformance.md."""
+"""Runs other projects' test suites against a node. See README.md in this directory."""
 
 import argparse
 import importlib

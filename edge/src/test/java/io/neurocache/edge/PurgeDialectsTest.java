@@ -1,7 +1,9 @@
 package io.neurocache.edge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -36,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,9 +60,9 @@ import org.slf4j.LoggerFactory;
  * are gone afterward.
  */
 final class PurgeDialectsTest {
-    private static final Path DOCUMENT = Path.of("../docs/reference/purge-clients.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/purge.md");
     private static final String TABLE_HEADER =
-            "| client | tags in responses | request | purges |\n|---|---|---|---|\n";
+            "| client | tags in responses | methods | purges |\n|---|---|---|---|\n";
     private static final String HOST = "www.example.com";
     private static final String OTHER = "other.example.com";
     private static final String NODE = "192.0.2.1";
@@ -173,17 +176,13 @@ final class PurgeDialectsTest {
     }
 
     @Test
-    void theDocumentListsEveryRow() throws IOException {
+    void theDocumentListsEveryClient() throws IOException {
         String text = Files.readString(DOCUMENT);
         var expected =
                 new StringBuilder(text.substring(0, text.indexOf(TABLE_HEADER)) + TABLE_HEADER);
-        String client = "";
-        for (Row row : rows()) {
-            String start =
-                    row.client.equals(client) ? "|" : row.client + " | " + cell(row.response);
-            expected.append("| %s | %s | %s |\n".formatted(start, cell(row.request), row.effect));
-            client = row.client;
-        }
+        rows().stream()
+                .collect(groupingBy(Row::client, LinkedHashMap::new, toList()))
+                .forEach((client, rows) -> expected.append(tableRow(client, rows)));
         if (Boolean.getBoolean("update")) {
             Files.writeString(DOCUMENT, expected);
         }
@@ -510,10 +509,23 @@ final class PurgeDialectsTest {
         return rows;
     }
 
-    private static String cell(List<String> lines) {
-        return lines.stream()
-                .map(line -> "`" + line.replace("|", "\\|") + "`")
-                .collect(joining("<br>"));
+    private static String tableRow(String client, List<Row> rows) {
+        return "| %s | %s | %s | %s |\n"
+                .formatted(
+                        client,
+                        names(rows.stream().flatMap(row -> row.response.stream())),
+                        names(rows.stream().map(row -> row.request.getFirst())),
+                        rows.stream()
+                                .map(row -> row.effect.replace("the ", ""))
+                                .distinct()
+                                .collect(joining(", ")));
+    }
+
+    /** Lists the names of headers, or the methods of request lines. */
+    private static String names(Stream<String> lines) {
+        return lines.map(line -> "`" + line.split("[: ]", 2)[0] + "`")
+                .distinct()
+                .collect(joining(", "));
     }
 
     /**

@@ -47,32 +47,41 @@ class ReasonsReferenceTest {
     }
 
     private static String paragraph(Reason reason) {
-        Remedy remedy = reason.remedy();
         String page = reason.traits().page();
         String title = escaped(reason.title(""));
         return Advice.sentences(
                         "**`" + reason.code() + "`**",
                         (page.isEmpty() ? title : "[" + title + "](" + page + ")") + ".",
                         escaped(reason.explanation()),
-                        remedy.equals(Remedy.NOT_NEEDED) ? "" : escaped(remedy.text()),
-                        escaped(remedy.risk()),
-                        lines(remedy))
+                        remedy(reason.remedy()))
                 + "\n";
     }
 
-    private static String lines(Remedy remedy) {
-        String lines =
-                remedy.lines().stream()
-                        .map(line -> "`" + line.replace("$", "…") + "`")
-                        .collect(Collectors.joining(" and "));
+    /** Only names a setting, because {@code explain} shows it with its value and its risk. */
+    private static String remedy(Remedy remedy) {
+        String advice = escaped(Advice.sentences(remedy.text(), remedy.risk()));
+        String lines = quoted(remedy.lines().stream().map(line -> line.replace("$", "…")));
         return switch (remedy.place()) {
-            case NOWHERE, BY_HAND -> "";
-            case RESPONSE -> "Have the origin send " + lines + ".";
-            case PAGE -> "Set " + lines + " for the page's path.";
-            case SITE -> "Set " + lines + " for the site.";
-            case OPTIONS -> "Start the node with " + lines + ".";
-            case SHELL -> "Run " + lines + ".";
+            case NOWHERE -> isObvious(remedy) ? "" : advice;
+            case BY_HAND -> advice;
+            case RESPONSE -> advice + " Have the origin send " + lines + ".";
+            case PAGE, SITE ->
+                    "See "
+                            + quoted(
+                                    remedy.lines().stream()
+                                            .map(line -> line.replaceAll("\\+?=.*", "")))
+                            + ".";
+            case OPTIONS -> advice + " Start the node with " + lines + ".";
+            case SHELL -> advice + " Run " + lines + ".";
         };
+    }
+
+    private static boolean isObvious(Remedy remedy) {
+        return remedy.equals(Remedy.NOT_NEEDED) || remedy.equals(Reason.METHOD.remedy());
+    }
+
+    private static String quoted(Stream<String> lines) {
+        return lines.map(line -> "`" + line + "`").collect(Collectors.joining(" and "));
     }
 
     private static String escaped(String text) {

@@ -22,7 +22,7 @@ class CloudflareGuideTest {
     private static final List<String> PAGES =
             List.of(
                     "docs/guides/cloudflare.md",
-                    "docs/reference/proxies.md",
+                    "docs/reference/origin-requests.md",
                     "docs/reference/migration.md");
 
     @TempDir Path folder;

@@ -66,7 +66,7 @@ public enum Reason {
             "It comes from ttl, default-ttl or the site's preset.",
             NOT_NEEDED),
     ESTIMATED(
-            served(RESPONSE).header("Last-Modified").see("sharing.md#guesses"),
+            served(RESPONSE).header("Last-Modified").see("caching.md#guesses"),
             "The origin does not specify a lifetime",
             "It is estimated at a tenth of the response's age, but at most two minutes for HTML and"
                     + " a day otherwise. Such a guess is stored only from the node's own request.",
@@ -82,7 +82,7 @@ public enum Reason {
                             + " header to key-headers.",
                     "key-headers+=$")),
     ON_PEER(
-            Traits.of(Outlook.FROM_PEER, PASSING, CACHE).see("peers.md"),
+            Traits.of(Outlook.FROM_PEER, PASSING, CACHE).see("cluster.md#peers"),
             "The last response came from the node that owns this URL",
             "This node stores its own copy on the second request.",
             NOT_NEEDED),
@@ -194,7 +194,7 @@ public enum Reason {
 
     // The request keeps the response from being shared.
     SIGNED_IN(
-            incidental(REQUEST).header("Cookie").see("sharing.md#who-is-signed-in"),
+            incidental(REQUEST).header("Cookie").see("caching.md#credentials"),
             "Visitors count as signed in because of {a cookie|$}",
             "Their responses are never stored.",
             none(
@@ -228,7 +228,7 @@ public enum Reason {
                                     + " and cart cookies in pass-cookies, so that no others count.")
                     .risking("If you miss one, signed-in visitors get the guests' pages.")),
     SIGNED_IN_BY_HEADER(
-            incidental(REQUEST).coded("signed-in").see("sharing.md#who-is-signed-in"),
+            incidental(REQUEST).coded("signed-in").see("caching.md#credentials"),
             "Visitors count as signed in because of {a header|the header $}",
             "Their responses are never stored, which is correct for a password or a token.",
             byHand(
@@ -283,7 +283,7 @@ public enum Reason {
             "A WebSocket, for example, has nothing to cache.",
             unaffected()),
     CHECKED(
-            incidental(REQUEST).see("checks.md"),
+            incidental(REQUEST).see("prefetching.md#checks-against-the-origin"),
             "The request was sent to the origin to check the cached response",
             "It would otherwise have been a hit.",
             unaffected()),
@@ -370,7 +370,7 @@ public enum Reason {
             lasting(RESPONSE)
                     .header("Set-Cookie")
                     .coded("set-cookie")
-                    .see("sharing.md#cookies-and-forms"),
+                    .see("caching.md#cookies-and-forms"),
             "Pages give all guests the same cookie{| ($)}",
             "It may be a referral, which a cached page would lose.",
             byHand(
@@ -445,7 +445,7 @@ public enum Reason {
 
     // The node has read the page, and has not found it fit for everyone.
     FORM(
-            lasting(ORIGIN).see("sharing.md#cookies-and-forms"),
+            lasting(ORIGIN).see("caching.md#cookies-and-forms"),
             "Pages have a form that may need a session",
             "They pass through with their cookie, which keeps the form working. A form with a"
                     + " password always keeps its page out of the cache.",
@@ -471,7 +471,7 @@ public enum Reason {
                                 + " whatever their values, so no such link may count a vote or do"
                                 + " anything else.")),
     RANDOM_VALUE(
-            lasting(ORIGIN).see("sharing.md#pages"),
+            lasting(ORIGIN).see("caching.md#pages"),
             "Pages differ in every render{|, first after \"$\"}",
             "A page without a lifetime is shared only if all guests get the same bytes.",
             at(
@@ -486,7 +486,7 @@ public enum Reason {
                                 + " guests would share that, and if it is a CSRF token, every form"
                                 + " and button that needs it would fail for them.")),
     INCOMPLETE(
-            lasting(ORIGIN).see("sharing.md#what-the-node-checks-before-it-stores-its-answer"),
+            lasting(ORIGIN).see("caching.md#what-the-node-checks-before-it-stores-its-answer"),
             "Pages are cut off before their </html>, or cannot be read",
             "The node cannot read a page that is larger than 4 MiB, takes more than 20 seconds, or"
                     + " has another encoding than gzip.",
@@ -515,14 +515,14 @@ public enum Reason {
             "That page probably comes from a firewall.",
             admitNode("")),
     UNLIKE_VISITORS(
-            lasting(ORIGIN).see("sharing.md#proof"),
+            lasting(ORIGIN).see("caching.md#proof"),
             "The node's own request gets something other than visitors do{|, first after \"$\"}",
             "That may be a firewall's challenge or a placeholder.",
             admitNode(
                     "If the origin chooses a format or a language by a request header, have it list"
                             + " that header in Vary.")),
     UNCONFIRMED(
-            Traits.of(Outlook.NOT_STORED, HELD_BACK, REQUEST).see("sharing.md#proof"),
+            Traits.of(Outlook.NOT_STORED, HELD_BACK, REQUEST).see("caching.md#proof"),
             "No browser has confirmed the response yet",
             "It has no lifetime, so the node stores it only after a browser has got the same bytes."
                 + " Requests from curl and from crawlers do not count, nor do those for only a part"
@@ -582,7 +582,7 @@ public enum Reason {
                         + " least four times max-body.",
                     "--limit max-body=$MiB")),
     NO_ROOM(
-            passing(CACHE).see("fair-shares.md"),
+            passing(CACHE).see("limits.md#fair-shares"),
             "The cache had no space for the response",
             "Downloads in progress were using it.",
             largerCache()),
@@ -618,7 +618,7 @@ public enum Reason {
                     "No change is needed: the response will be stored if it is requested again"
                             + " within two minutes.")),
     OVER_ALLOWANCE(
-            passing(CACHE).see("fair-shares.md#the-allowance-for-origin-traffic"),
+            passing(CACHE).see("limits.md#the-allowance-for-origin-traffic"),
             "The client has abandoned too many large downloads",
             "It has used up its allowance for origin traffic.",
             none(
@@ -637,7 +637,7 @@ public enum Reason {
                     "The next request for the page shows whether anything keeps it out of the"
                             + " cache.")),
     FIRST_VISIT(
-            passing(REQUEST).countedAs(MissReason.FIRST).see("sharing.md#replaced-requests"),
+            passing(REQUEST).countedAs(MissReason.FIRST).see("caching.md#the-nodes-own-request"),
             "Pages are not stored yet on their first visits",
             "Unless a page has a lifetime, the visitor's address or cookies may have shaped it, so"
                     + " the node stores it only from a request of its own.",

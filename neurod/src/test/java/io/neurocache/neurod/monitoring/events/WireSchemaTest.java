@@ -76,7 +76,7 @@ class WireSchemaTest {
     void theSchemaHasEveryDocumentedType() throws IOException {
         List<String> types = new ArrayList<>();
         boolean isTable = false;
-        for (String line : Files.readAllLines(Path.of("../docs/reference/events.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/reference/monitoring.md"))) {
             isTable = line.startsWith("| type |") || (isTable && line.startsWith("|"));
             if (isTable && line.startsWith("| `")) {
                 String cell = line.substring(2, line.indexOf(" |", 2));
