@@ -1,4 +1,4 @@
-"""Compares a suite's results with the totals in the manual and the failures in README.md."""
+"""Compares a suite's results with the tables in docs/reference/http.md."""
 
 import re
 from fnmatch import fnmatchcase
@@ -6,8 +6,7 @@ from typing import NamedTuple
 
 from system import REPOSITORY, expect
 
-TOTALS = REPOSITORY / "docs/reference/http.md"
-FAILURES = REPOSITORY / "neurod/acceptance/conformance/README.md"
+PAGE = REPOSITORY / "docs/reference/http.md"
 
 
 class Result(NamedTuple):
@@ -33,9 +32,10 @@ class Documented(NamedTuple):
 
 
 def read_page(suite):
-    totals = re.search(rf"^\| {suite} \|.*\| (\d+) of (\d+) \|$", TOTALS.read_text(), re.M | re.I)
-    section = re.search(rf"^## {suite}\n(.*?)(?=^## |\Z)", FAILURES.read_text(), re.M | re.S | re.I)
-    expect(totals and section, f"{suite} needs a row in {TOTALS} and a section in {FAILURES}")
+    page = PAGE.read_text()
+    totals = re.search(rf"^\| \[{suite}\].*\| (\d+) of (\d+) \|$", page, re.M | re.I)
+    section = re.search(rf"^### {suite}\n(.*?)(?=^##|\Z)", page, re.M | re.S | re.I)
+    expect(totals and section, f"{PAGE} needs a row in its first table and a section for {suite}")
     rows = re.findall(r"^\| (`.*?`) \| (\d+) \| \S", section[1], re.M)
     differences = [(re.findall("`(.*?)`", cases), int(count)) for cases, count in rows]
     return Documented(int(totals[1]), int(totals[2]), differences)

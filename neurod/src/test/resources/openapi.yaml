@@ -40,7 +40,7 @@ paths:
   /wire:
     get:
       operationId: streamEvents
-      summary: Streams the cluster's events. Requires the read scope. See events.md for the parameters.
+      summary: Streams the cluster's events. Requires the read scope. See monitoring.md for the parameters.
       responses:
         "200": { description: A stream of server-sent events., content: { text/event-stream: {} } }
         "503": { description: The node is already serving its maximum number of streams. }
@@ -157,7 +157,7 @@ paths:
       query:
         from: The start time in milliseconds since the Unix epoch.
         to: The end time in milliseconds since the Unix epoch.
-        kinds: The kinds of event to return (see events.md).
+        kinds: The kinds of event to return (see monitoring.md).
         q: Returns only events that contain this text.
         limit: The maximum number of events to return (up to 4000).
       responses: { "200": { description: OK, json: { record: neurod.monitoring.events.archive.EventArchive$Page } } }

@@ -57,31 +57,21 @@ class ReasonsReferenceTest {
                 + "\n";
     }
 
-    /** Only names a setting, because {@code explain} shows it with its value and its risk. */
+    /** Only points to a remedy, because {@code explain} shows it with its values and its risk. */
     private static String remedy(Remedy remedy) {
-        String advice = escaped(Advice.sentences(remedy.text(), remedy.risk()));
-        String lines = quoted(remedy.lines().stream().map(line -> line.replace("$", "…")));
+        String names =
+                remedy.lines().stream()
+                        .map(line -> "`" + line.replaceAll("(\\+?=|:).*", "") + "`")
+                        .collect(Collectors.joining(" and "));
         return switch (remedy.place()) {
-            case NOWHERE -> isObvious(remedy) ? "" : advice;
-            case BY_HAND -> advice;
-            case RESPONSE -> advice + " Have the origin send " + lines + ".";
-            case PAGE, SITE ->
-                    "See "
-                            + quoted(
-                                    remedy.lines().stream()
-                                            .map(line -> line.replaceAll("\\+?=.*", "")))
-                            + ".";
-            case OPTIONS -> advice + " Start the node with " + lines + ".";
-            case SHELL -> advice + " Run " + lines + ".";
+            case NOWHERE -> isObvious(remedy) ? "" : escaped(remedy.text());
+            case BY_HAND, SHELL -> "";
+            case RESPONSE, PAGE, SITE, OPTIONS -> "See " + names + ".";
         };
     }
 
     private static boolean isObvious(Remedy remedy) {
         return remedy.equals(Remedy.NOT_NEEDED) || remedy.equals(Reason.METHOD.remedy());
-    }
-
-    private static String quoted(Stream<String> lines) {
-        return lines.map(line -> "`" + line + "`").collect(Collectors.joining(" and "));
     }
 
     private static String escaped(String text) {
