@@ -55,8 +55,8 @@ import java.util.function.Supplier;
  * <h2>The purge guarantee</h2>
  *
  * Once a purge is confirmed, no node may serve the old content to a later request (see
- * docs/reference/purge.md). The difficulty is that a hit neither contacts other nodes nor
- * shares a lock with the Raft thread, which applies purges concurrently. In addition, a node may be
+ * docs/reference/purge.md). The difficulty is that a hit neither contacts other nodes nor shares a
+ * lock with the Raft thread, which applies purges concurrently. In addition, a node may be
  * partitioned without knowing it, and any thread may be suspended indefinitely between two steps.
  *
  * <h2>Purges and leases</h2>
