@@ -1,4 +1,4 @@
-"""Compares a suite's results with the tables in docs/reference/conformance.md."""
+"""Compares a suite's results with the tables in docs/reference/http.md."""
 
 import re
 from fnmatch import fnmatchcase
@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from system import REPOSITORY, expect
 
-PAGE = REPOSITORY / "docs/reference/conformance.md"
+PAGE = REPOSITORY / "docs/reference/http.md"
 
 
 class Result(NamedTuple):
@@ -34,7 +34,7 @@ class Documented(NamedTuple):
 def read_page(suite):
     page = PAGE.read_text()
     totals = re.search(rf"^\| \[{suite}\].*\| (\d+) of (\d+) \|$", page, re.M | re.I)
-    section = re.search(rf"^## {suite}\n(.*?)(?=^## |\Z)", page, re.M | re.S | re.I)
+    section = re.search(rf"^### {suite}\n(.*?)(?=^##|\Z)", page, re.M | re.S | re.I)
     expect(totals and section, f"{PAGE} needs a row in its first table and a section for {suite}")
     rows = re.findall(r"^\| (`.*?`) \| (\d+) \| \S", section[1], re.M)
     differences = [(re.findall("`(.*?)`", cases), int(count)) for cases, count in rows]
