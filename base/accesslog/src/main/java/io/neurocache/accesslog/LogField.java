@@ -60,13 +60,14 @@ enum LogField {
     URL(
             "request.uri",
             "request_uri",
+            // Where a log has both, "uri" is nginx's rewritten path without the query.
+            "url",
             "uri",
             "RequestPath",
             "ClientRequestURI",
             "cs-uri-stem",
             "cs-uri",
             "%U",
-            "url",
             "path"),
     QUERY("cs-uri-query", "args", "query_string", "request_query", "query", "%q"),
     HOST(

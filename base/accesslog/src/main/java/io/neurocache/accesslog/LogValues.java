@@ -50,12 +50,15 @@ final class LogValues {
         Arrays.fill(ranks, Integer.MAX_VALUE);
     }
 
-    /** Stores a value, unless the field has one under a preferred name or under the same name. */
+    /**
+     * Stores a value. If a line has several names for one field, the name that {@link LogField}
+     * lists first wins.
+     */
     void put(LogField.Name name, String value) {
         put(name.field(), name.rank(), value);
     }
 
-    /** Stores a value, unless the field has one. */
+    /** Stores a value, unless the field already has one. */
     void put(LogField field, @Nullable String value) {
         put(field, Integer.MAX_VALUE - 1, value == null ? "" : value);
     }

@@ -33,6 +33,15 @@ class LogFormatTest {
                     + " time-taken\n";
 
     @Test
+    void aUrlOutranksARewrittenPath() {
+        String line =
+                """
+                {"method":"GET","uri":"/index.php","url":"/post?page=2","status":200,"bytes":5}\
+                """;
+        assertEquals("/post?page=2", only(line).key());
+    }
+
+    @Test
     void caddyLogsNestTheRequest() {
         String start =
                 "{\"level\":\"info\",\"ts\":1760104536.25,\"logger\":\"http.log.access\",\"msg\":\"handled"

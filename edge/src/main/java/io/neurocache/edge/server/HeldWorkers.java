@@ -1,7 +1,6 @@
 package io.neurocache.edge.server;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ final class HeldWorkers {
 
     // These fields are guarded by this.
     private final Map<Key, Holds> holds = new HashMap<>();
-    private final Set<Key> excessive = new HashSet<>();
+    private final Set<Key> excessive = new LinkedHashSet<>();
 
     private volatile boolean hasExcess;
 

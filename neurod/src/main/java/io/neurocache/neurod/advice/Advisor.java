@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of the obstacles that visitors have met is the one to remove, and whether a site
+ * Chooses which obstacle to caching an operator should remove first, and decides whether a site
  * needs the generic preset.
  *
  * @param site the site, or null if a site's settings would not apply to the requests
@@ -42,7 +42,7 @@ record Advisor(
         @Nullable Everywhere everywhere,
         @Nullable UrlReport url) {
 
-    /** The visits that met the same kind of obstacle, which has their most common name. */
+    /** The visits that met one kind of obstacle, and the most common obstacle among them. */
     record Group<T>(Obstacle obstacle, List<T> visits) {
         Reason kind() {
             return obstacle.kind();
@@ -86,7 +86,7 @@ record Advisor(
         };
     }
 
-    /** Works like {@link #onPage} for this advisor's URL, if that is a page. */
+    /** Applies {@link #onPage} to this advisor's URL, if the URL names a page. */
     Obstacle onOwnPage(Obstacle seen) {
         return url != null && isForPages() ? onPage(url.request().target(), seen) : seen;
     }
@@ -105,7 +105,7 @@ record Advisor(
         return site == null ? null : Preset.of(site.rules()).orElse(null);
     }
 
-    /** Returns the site's name in a command, as an {@link Advice} has it. */
+    /** Returns the name by which the commands of an {@link Advice} refer to the site. */
     @Nullable String siteName() {
         if (site == null) {
             return null;

@@ -425,7 +425,13 @@ class BucketSiteTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"<Code>AccessDenied</Code>", "<Code>NoSuchKey</Code>", "Forbidden"})
+    @ValueSource(
+            strings = {
+                "<Code>AccessDenied</Code>",
+                "<Code>NoSuchKey</Code>",
+                "<Code>InvalidObjectState</Code>",
+                "Forbidden"
+            })
     void aDenialThatNamesNoOtherCauseRemovesAPage(String body) throws IOException {
         get("/");
         files.remove("/index.html");

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class BucketResponses {
     private static final Pattern ERROR_CODE = Pattern.compile("<Code>([\\w.]{1,64})</Code>");
 
-    /** The only codes with which a denied read can mean that the file is missing. */
-    private static final Set<String> OF_MISSING_FILE = Set.of("AccessDenied", "NoSuchKey");
+    /** The only codes with which a denied read can mean that the file is missing or archived. */
+    private static final Set<String> OF_MISSING_FILE =
+            Set.of("AccessDenied", "NoSuchKey", "InvalidObjectState");
 
     /** The codes that show a mistake in the configuration in any other error response. */
     private static final Set<String> SETUP_ERRORS =

@@ -79,7 +79,7 @@ final class UrgentDeltas implements AutoCloseable {
     private void work() {
         Request request = waiting.poll();
         if (request == null) {
-            // This request has already got the result of an earlier one.
+            // The request for which this task was queued has shared the delta of an earlier one.
             return;
         }
         try (ObjectRef _ = request.object()) {
@@ -101,7 +101,9 @@ final class UrgentDeltas implements AutoCloseable {
         if (content == null
                 || delta == null
                 || !TextCopies.isUseful(delta.bytes(), object.smallestWholeLength())) {
-            // A dictionary that is missing may still arrive, and the table of versions shows that.
+            // A null delta means that the dictionary is missing. It may still arrive, so that case
+            // is
+            // not remembered as useless.
             if (content == null || delta != null) {
                 synchronized (useless) {
                     useless.put(request.dictionary() + object.cacheKey(), true, 0);
@@ -132,7 +134,10 @@ final class UrgentDeltas implements AutoCloseable {
         }
     }
 
-    /** An object that is still pending gets its deltas together with its other copies. */
+    /**
+     * Returns whether a delta can be stored with an object now. An object that still awaits its
+     * first compression gets its deltas in that step instead.
+     */
     private static boolean hasRoomFor(ObjectRef object, NewCopy delta) {
         Stage stage = object.head().stage();
         List<CompressedCopies.Copy> copies = object.head().copies().list();

@@ -51,7 +51,15 @@ public final class Notifier {
     private int backoffSeconds = BACKOFF_SECONDS;
 
     /** The JSON body of a notification. Chat services display its {@code text} field. */
-    record Notice(String text, String state, Archived incident) {}
+    record Notice(String text, String state, Archived incident) {
+        /**
+         * The text may quote a visitor's URL or an origin's answer, so this disarms the syntax for
+         * mentions and disguised links. The incident keeps the exact words.
+         */
+        Notice {
+            text = text.replace('<', '‹').replace("@", "@\u200B").replace("](", "] (");
+        }
+    }
 
     /** A notification in flight, with a future for the response's status code. */
     private record Attempt(Notice notice, CompletableFuture<Integer> status) {}

@@ -21,6 +21,9 @@ final class Nodes {
 
     long now = START;
 
+    /** The text of the problems that begin. */
+    String text = "It fails.";
+
     /** How far the wall clocks are ahead of {@link #now}. */
     long wallErrorMillis;
 
@@ -70,7 +73,7 @@ final class Nodes {
                     .put(
                             problem,
                             new EventBody.Alert(
-                                    problem, "error", "", now, count, "It fails.", "Look.", ""));
+                                    problem, "error", "", now, count, text, "Look.", ""));
         }
     }
 

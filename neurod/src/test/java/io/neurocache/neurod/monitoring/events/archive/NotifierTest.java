@@ -69,6 +69,16 @@ class NotifierTest {
     }
 
     @Test
+    void aQuotedUrlMentionsNobodyInAChat() {
+        nodes.text = "/<!channel>/@everyone/[help](//a.example) fails.";
+        outage(200);
+        assertEquals(
+                "/‹!channel>/@\u200Beveryone/[help] (//a.example) fails. Look.",
+                bodies.getFirst().path("text").asString());
+        assertEquals(nodes.text, bodies.getFirst().at("/incident/text").asString());
+    }
+
+    @Test
     void eachShortIncidentIsPostedButAFlappingOneOnlyOnce() {
         for (int i = 0; i < 5; i++) {
             outage(2);
