@@ -36,16 +36,17 @@ def enlarge_receive_buffer(client: Program) -> None:
 
     The default buffer overflows at a few MB/s, which the server takes for congestion.
     """
+
     def sockets() -> list[int]:
         table = Path("/proc/net/udp").read_text().splitlines()[1:]
         names = {f"socket:[{line.split()[9]}]" for line in table}
         try:
-            return [int(file.name) for file in Path(f"/proc/{client.process.pid}/fd").iterdir() if os.readlink(file) in names]
+            return [int(file.name) for file in Path(f"/proc/{client.pid}/fd").iterdir() if os.readlink(file) in names]
         except FileNotFoundError:  # The client is still starting, and has just closed a file.
             return []
 
     client.wait_until(sockets)
-    process = os.pidfd_open(client.process.pid)
+    process = os.pidfd_open(client.pid)
     with socket.socket(fileno=ctypes.CDLL(None).syscall(PIDFD_GETFD, process, sockets()[0], 0)) as copy:
         try:
             copy.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
@@ -55,19 +56,32 @@ def enlarge_receive_buffer(client: Program) -> None:
 
 
 def udp_overflows() -> int:
-    names, values = (line.split() for line in Path("/proc/net/snmp").read_text().splitlines() if line.startswith("Udp:"))
+    names, values = (
+        line.split() for line in Path("/proc/net/snmp").read_text().splitlines() if line.startswith("Udp:")
+    )
     return int(values[names.index("RcvbufErrors")])
 
 
 def download_over_quic(file: Path, target: Target) -> None:
     overflows = udp_overflows()
-    with tempfile.TemporaryDirectory(dir="/dev/shm") as copies, Program(
-            "gtlsclient", "--quiet", "--exit-on-all-streams-close", "--max-data=1G", "--max-stream-data-bidi-local=1G",
-            f"--download={copies}", FAR, target.server.port, f"https://localhost/{file.name}",
-            log=target.server.home / "client") as client:
+    with (
+        tempfile.TemporaryDirectory(dir="/dev/shm") as copies,
+        Program(
+            "gtlsclient",
+            "--quiet",
+            "--exit-on-all-streams-close",
+            "--max-data=1G",
+            "--max-stream-data-bidi-local=1G",
+            f"--download={copies}",
+            FAR,
+            target.server.port,
+            f"https://localhost/{file.name}",
+            log=target.server.home / "client",
+        ) as client,
+    ):
         client.spawn()
         enlarge_receive_buffer(client)
-        client.process.wait(TIMEOUT_SECONDS)
+        client.wait(TIMEOUT_SECONDS)
         if [copy.stat().st_size for copy in Path(copies).iterdir()] != [file.stat().st_size]:
             sys.exit(f"{target}: the download is incomplete\n{client.output()}")
     if lost := udp_overflows() - overflows:
@@ -76,9 +90,15 @@ def download_over_quic(file: Path, target: Target) -> None:
 
 def download_over_tcp(file: Path, target: Target) -> None:
     report = sites.output(
-        "timeout", str(TIMEOUT_SECONDS), "h2load", "-n1", "--tls13-ciphers=TLS_AES_128_GCM_SHA256",
-        *(["--h1"] if target.protocol == "http/1.1" else []), f"--connect-to={FAR}:{target.server.port}",
-        f"https://localhost/{file.name}")
+        "timeout",
+        str(TIMEOUT_SECONDS),
+        "h2load",
+        "-n1",
+        "--tls13-ciphers=TLS_AES_128_GCM_SHA256",
+        *(["--h1"] if target.protocol == "http/1.1" else []),
+        f"--connect-to={FAR}:{target.server.port}",
+        f"https://localhost/{file.name}",
+    )
     if f"({file.stat().st_size}) data" not in report:
         sys.exit(f"{target}: the download is incomplete\n{report}")
 
@@ -97,8 +117,11 @@ def print_speeds(title: str, speeds: dict[Target, list[float]]) -> None:
     sites.print_head(title, ["MB/s", *(f"÷ {name}" for name in names)])
     for target, own in speeds.items():
         rivals = [each for each in speeds if each.protocol == target.protocol]
-        sites.print_row(str(target), summary(own),
-                        *(ratio(own, [speeds[each] for each in rivals if each.server.name == name]) for name in names))
+        sites.print_row(
+            str(target),
+            summary(own),
+            *(ratio(own, [speeds[each] for each in rivals if each.server.name == name]) for name in names),
+        )
 
 
 def compare_downloads(options: argparse.Namespace, cleanup: ExitStack) -> None:

@@ -29,7 +29,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from functools import partial
@@ -67,6 +67,8 @@ class Side(sites.Server):
 
     def start_node(self, *options: str, site: dict[str, object] | None = None) -> None:
         """Starts a node, with one site on HTTPS if its settings are given."""
+        if not self.bin:
+            raise Failure(f"{self.name} is not a build of NeuroCache")
         files = {"cert": f"{self.work}/cert.pem", "key": f"{self.work}/key.pem"}
         origins = site and {"listen": [{"https": f"127.0.0.1:{self.port}"}], "sites": {HOST: site | files}}
         node = self.node(*options, "--slab-size", "1g", origins=origins, neurod=self.bin / "neurod")
@@ -74,7 +76,9 @@ class Side(sites.Server):
         self.variables = node.env | {"NEURO_DATA_DIR": f"{node.home}/data", "NEURO_TIMEOUT": "60s"}
 
     def start_nginx(self, site: str, http: str = "") -> None:
-        sites.run_nginx(self, f"""
+        sites.run_nginx(
+            self,
+            f"""
             access_log {self.home}/access.log combined buffer=64k flush=1s; sendfile on; gzip on; gzip_comp_level 4;
             types {{ text/html html; image/jpeg jpg; }}
             proxy_cache_path {self.home}/cache keys_zone=all:16m use_temp_path=off;
@@ -84,19 +88,33 @@ class Side(sites.Server):
             server {{
                 listen {self.port} ssl http2; ssl_protocols TLSv1.3;
                 ssl_certificate {self.work}/cert.pem; ssl_certificate_key {self.work}/key.pem; {site}
-            }}""", evicts=True)
+            }}""",
+            evicts=True,
+        )
 
     def start_etcd(self) -> None:
         clients, peers = (f"http://127.0.0.1:{port}" for port in (self.api_port, self.api_port + 1))
-        self.run("etcd", f"--data-dir={self.home}/etcd", f"--listen-client-urls={clients}",
-                 f"--advertise-client-urls={clients}", f"--listen-peer-urls={peers}", port=self.api_port)
+        self.run(
+            "etcd",
+            f"--data-dir={self.home}/etcd",
+            f"--listen-client-urls={clients}",
+            f"--advertise-client-urls={clients}",
+            f"--listen-peer-urls={peers}",
+            port=self.api_port,
+        )
         self.variables = {"ETCDCTL_ENDPOINTS": clients}
 
     def call(self, *words: object, stdin: bytes = b"", **variables: str) -> bytes:
         """Runs a command to its end and returns its output. This build's programs come first on the PATH."""
         path = {"PATH": f"{self.bin.absolute()}:{os.environ['PATH']}"} if self.bin else {}
-        done = subprocess.run([str(word) for word in words], input=stdin, capture_output=True, timeout=TIMEOUT_SECONDS,
-                              env=os.environ | self.variables | path | variables)
+        done = subprocess.run(
+            [str(word) for word in words],
+            input=stdin,
+            capture_output=True,
+            timeout=TIMEOUT_SECONDS,
+            env=os.environ | self.variables | path | variables,
+            check=False,
+        )
         if done.returncode:
             raise Failure(f"{words[0]} exited with {done.returncode}: {done.stderr[-1000:].decode(errors='replace')}")
         return done.stdout
@@ -108,6 +126,7 @@ class Side(sites.Server):
 @dataclass(frozen=True)
 class Row:
     """An operation that is measured on the builds with `ours`, and on the peer with `theirs` if that differs."""
+
     name: str
     figure: str
     peer: str
@@ -127,6 +146,7 @@ def command(*words: object, stdin: bytes = b"", **variables: str) -> Callable[[S
         cpu, start = cpu_seconds(), time.monotonic()
         side.call(*words, stdin=stdin, **variables)
         return {TIME: time.monotonic() - start, CPU: cpu_seconds() - cpu}
+
     return measure
 
 
@@ -145,11 +165,20 @@ def requests(side: Side, urls: Sequence[str], count: int, *options: object, fiel
     listed = side.file("urls", "\n".join(full))
 
     def client() -> None:
-        report = side.call("h2load", f"-n{count}", f"-i{listed}", "--connect-to=127.0.0.1", "-w24", "-W24",
-                           "--tls13-ciphers=TLS_AES_128_GCM_SHA256", *options,
-                           *(f"--header={field}" for field in (*BROWSER, *fields))).decode()
+        report = side.call(
+            "h2load",
+            f"-n{count}",
+            f"-i{listed}",
+            "--connect-to=127.0.0.1",
+            "-w24",
+            "-W24",
+            "--tls13-ciphers=TLS_AES_128_GCM_SHA256",
+            *options,
+            *(f"--header={field}" for field in (*BROWSER, *fields)),
+        ).decode()
         if f" {count} succeeded" not in report or f" {count} 2xx" not in report:
             raise Failure(f"{side.name}: requests for {full[0]} failed\n{report}")
+
     return served(side, count, client)
 
 
@@ -158,7 +187,9 @@ def repeated(path: str, count: int, *options: object, fields: Sequence[str] = ()
 
 
 def api(path: str, count: int, *options: object, fields: Sequence[str] = ()) -> Callable[[Side], Cost]:
-    return lambda side: requests(side, [f"http://127.0.0.1:{side.api_port}{path}"], count, "--h1", *options, fields=fields)
+    return lambda side: requests(
+        side, [f"http://127.0.0.1:{side.api_port}{path}"], count, "--h1", *options, fields=fields
+    )
 
 
 def label(size: int) -> str:
@@ -171,8 +202,10 @@ def create(work: Path, name: str, size: int) -> Path:
     file.parent.mkdir(parents=True, exist_ok=True)
     if name.endswith(".html"):
         words = __doc__.lower().split()
-        text = "".join(f'<p><a href="/post-{number}">{" ".join(chance.choices(words, k=18))}</a></p>\n'
-                       for number in range(size // 128))
+        text = "".join(
+            f'<p><a href="/post-{number}">{" ".join(chance.choices(words, k=18))}</a></p>\n'
+            for number in range(size // 128)
+        )
         file.write_text(f"<!doctype html><html><head><title>A page</title></head><body>{text}</body></html>")
     else:
         file.write_bytes(chance.randbytes(size))
@@ -182,6 +215,7 @@ def create(work: Path, name: str, size: int) -> Path:
 
 class Echo(socketserver.StreamRequestHandler):
     """Accepts a WebSocket, and returns every byte that it receives."""
+
     disable_nagle_algorithm = True
 
     def handle(self) -> None:
@@ -202,14 +236,17 @@ def messages(size: int, count: int, side: Side) -> Cost:
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, True)
         with context.wrap_socket(plain, server_hostname=HOST) as connection, connection.makefile("rb") as incoming:
             key = base64.b64encode(os.urandom(16)).decode()
-            connection.sendall(f"GET /echo HTTP/1.1\r\nHost: {HOST}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
-                               f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {key}\r\n\r\n".encode())
+            connection.sendall(
+                f"GET /echo HTTP/1.1\r\nHost: {HOST}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {key}\r\n\r\n".encode()
+            )
             while incoming.readline().strip():
                 pass
             for _ in range(count):
                 connection.sendall(frame)
                 if incoming.read(len(frame)) != frame:
                     raise Failure(f"{side.name}: a WebSocket message did not return")
+
     return served(side, count, client)
 
 
@@ -222,10 +259,20 @@ def neuroctl(builds: list[Side], peer: Side) -> Iterator[Row]:
     path = "/" + create(peer.work, "index.html", 4 * KB).name
     for size in (16, 1000 * KB):
         value = b"v" * size
-        yield Row(f"`neuroctl put`, {label(size)}", CPU, "etcdctl",
-                  command("neuroctl", "put", size, "-", stdin=value), command("etcdctl", "put", size, stdin=value))
-        yield Row(f"`neuroctl get`, {label(size)}", CPU, "etcdctl",
-                  command("neuroctl", "get", size), command("etcdctl", "get", size))
+        yield Row(
+            f"`neuroctl put`, {label(size)}",
+            CPU,
+            "etcdctl",
+            command("neuroctl", "put", size, "-", stdin=value),
+            command("etcdctl", "put", size, stdin=value),
+        )
+        yield Row(
+            f"`neuroctl get`, {label(size)}",
+            CPU,
+            "etcdctl",
+            command("neuroctl", "get", size),
+            command("etcdctl", "get", size),
+        )
     tokens = {side: side.token("--scope", "admin") for side in builds}
 
     def get_with_token(side: Side) -> Cost:
@@ -238,13 +285,24 @@ def neuroctl(builds: list[Side], peer: Side) -> Iterator[Row]:
 
     lifetimes = itertools.count(60)
     yield Row("`neuroctl get` with a token, over TLS", CPU, "etcdctl", get_with_token, command("etcdctl", "get", 16))
-    yield Row("`neuroctl status`", TIME, "etcdctl", command("neuroctl", "status"), command("etcdctl", "endpoint", "status"))
-    yield Row("`neuroctl explain`", TIME, "curl", command("neuroctl", "explain", path),
-              command("curl", "--fail", "--insecure", "--head", f"https://127.0.0.1:{peer.port}{path}"))
+    yield Row(
+        "`neuroctl status`", TIME, "etcdctl", command("neuroctl", "status"), command("etcdctl", "endpoint", "status")
+    )
+    yield Row(
+        "`neuroctl explain`",
+        TIME,
+        "curl",
+        command("neuroctl", "explain", path),
+        command("curl", "--fail", "--insecure", "--head", f"https://127.0.0.1:{peer.port}{path}"),
+    )
     yield Row("`neuroctl cache purge`", TIME, "etcdctl del", purge, command("etcdctl", "del", "page"))
-    yield Row("`neuroctl site set`", TIME, "nginx -s reload",
-              lambda side: command("neuroctl", "site", "set", f"ttl={next(lifetimes)}s")(side),
-              command("nginx", "-e", "stderr", "-c", peer.home / "nginx.conf", "-s", "reload"))
+    yield Row(
+        "`neuroctl site set`",
+        TIME,
+        "nginx -s reload",
+        lambda side: command("neuroctl", "site", "set", f"ttl={next(lifetimes)}s")(side),
+        command("nginx", "-e", "stderr", "-c", peer.home / "nginx.conf", "-s", "reload"),
+    )
 
 
 def admin(builds: list[Side], peer: Side) -> Iterator[Row]:
@@ -255,17 +313,27 @@ def admin(builds: list[Side], peer: Side) -> Iterator[Row]:
     tokens = {side: side.token("--scope", "purge", "--site", HOST) for side in builds}
 
     def with_token(path: str, count: int, *options: object) -> Callable[[Side], Cost]:
-        return lambda side: api(path, count, *options,
-                                fields=[f"authorization: Bearer {tokens[side]}", "content-type: application/json"])(side)
+        return lambda side: api(
+            path, count, *options, fields=[f"authorization: Bearer {tokens[side]}", "content-type: application/json"]
+        )(side)
 
     for count in (1, 100):
         paths = [f"/post-{number}" for number in range(count)]
         writes = [{"request_put": {"key": base64.b64encode(path.encode()).decode()}} for path in paths]
-        yield Row(f"a purge with a site's token, {count} URL{'s' * (count > 1)}", TIME, "etcd, as many puts",
-                  with_token("/purge", 100, "-d", peer.file("purge", json.dumps({"keys": paths}))),
-                  api("/v3/kv/txn", 100, "-d", peer.file("puts", json.dumps({"success": writes}))))
-    yield Row("`/admin/traffic` with a site's token", CPU, "etcd's /metrics", with_token("/admin/traffic", 100),
-              api("/metrics", 100))
+        yield Row(
+            f"a purge with a site's token, {count} URL{'s' * (count > 1)}",
+            TIME,
+            "etcd, as many puts",
+            with_token("/purge", 100, "-d", peer.file("purge", json.dumps({"keys": paths}))),
+            api("/v3/kv/txn", 100, "-d", peer.file("puts", json.dumps({"success": writes}))),
+        )
+    yield Row(
+        "`/admin/traffic` with a site's token",
+        CPU,
+        "etcd's /metrics",
+        with_token("/admin/traffic", 100),
+        api("/metrics", 100),
+    )
     yield Row("`/metrics`", CPU, "etcd", api("/metrics", 100))
 
 
@@ -276,8 +344,12 @@ def objects(builds: list[Side], peer: Side) -> Iterator[Row]:
     peer.start_nginx("", f"server {{ listen {peer.api_port}; root {peer.home}; dav_methods PUT; }}")
     for size, count in ((KB, 300), (50 * MB, 2)):
         body = create(peer.work, "object", size)
-        yield Row(f"`PUT /cache`, {label(size)}", TIME, "nginx's WebDAV",
-                  api(f"/cache/{size}", count, "-d", body, fields=[":method: PUT"]))
+        yield Row(
+            f"`PUT /cache`, {label(size)}",
+            TIME,
+            "nginx's WebDAV",
+            api(f"/cache/{size}", count, "-d", body, fields=[":method: PUT"]),
+        )
         yield Row(f"`GET /cache`, {label(size)}", TIME, "nginx", api(f"/cache/{size}", 4 * count))
 
 
@@ -288,23 +360,38 @@ def proxy(builds: list[Side], peer: Side) -> Iterator[Row]:
     threading.Thread(target=echo.serve_forever, daemon=True).start()
     peer.cleanup.callback(echo.shutdown)
     for side in builds:
-        side.start_node(site={"origin": ORIGIN, "routes": [{"path": "/echo", "origin": f"http://127.0.0.1:{ECHO_PORT}"}]})
+        side.start_node(
+            site={"origin": ORIGIN, "routes": [{"path": "/echo", "origin": f"http://127.0.0.1:{ECHO_PORT}"}]}
+        )
     peer.start_nginx(f"""
         location / {{ proxy_pass http://origin; proxy_cache all; }}
         location /echo {{
-            proxy_pass http://127.0.0.1:{ECHO_PORT}; proxy_set_header Connection Upgrade; proxy_set_header Upgrade websocket;
+            proxy_pass http://127.0.0.1:{ECHO_PORT};
+            proxy_set_header Connection Upgrade; proxy_set_header Upgrade websocket;
         }}""")
     for size, count in ((KB, 3000), (20 * MB, 4)):
         file = create(peer.work, f"{size}.jpg", size)
         yield Row(f"a hit, {label(size)}", CPU, "nginx", repeated(f"/{file.name}", count))
-        yield Row(f"an upload to the origin, {label(size)}", TIME, "nginx",
-                  repeated("/uploads/file", count // 4, "-d", file, fields=[":method: PUT"]))
-    yield Row("64 KB from a cached file of 20 MB", CPU, "nginx",
-              repeated(f"/{20 * MB}.jpg", 1000, fields=[f"range: bytes={MB}-{MB + 64 * KB - 1}"]))
-    yield Row("a TLS handshake and a hit", CPU, "nginx", repeated(f"/{KB}.jpg", 100, "-c100", "-r5", "--rate-period=20ms"))
+        yield Row(
+            f"an upload to the origin, {label(size)}",
+            TIME,
+            "nginx",
+            repeated("/uploads/file", count // 4, "-d", file, fields=[":method: PUT"]),
+        )
+    yield Row(
+        "64 KB from a cached file of 20 MB",
+        CPU,
+        "nginx",
+        repeated(f"/{20 * MB}.jpg", 1000, fields=[f"range: bytes={MB}-{MB + 64 * KB - 1}"]),
+    )
+    yield Row(
+        "a TLS handshake and a hit", CPU, "nginx", repeated(f"/{KB}.jpg", 100, "-c100", "-r5", "--rate-period=20ms")
+    )
     for size, count in ((4 * KB, 1000), (200 * KB, 100)):
         file = create(peer.work, f"{size}.html", size)
-        yield Row(f"a private page, {label(size)}", CPU, "nginx", repeated(f"/private/{file.stem}/", count, fields=NAVIGATION))
+        yield Row(
+            f"a private page, {label(size)}", CPU, "nginx", repeated(f"/private/{file.stem}/", count, fields=NAVIGATION)
+        )
     for size, count in ((128, 2000), (60 * KB, 300)):
         yield Row(f"a WebSocket message, {label(size)}", CPU, "nginx", partial(messages, size, count))
 
@@ -314,7 +401,9 @@ def pages(builds: list[Side], peer: Side) -> Iterator[Row]:
     for side in builds:
         side.start_node(site={"origin": ORIGIN, "preset": "generic"})
     peer.start_nginx("""
-        location / { proxy_pass http://origin; proxy_cache all; proxy_cache_valid 1h; proxy_ignore_headers Cache-Control; }""")
+        location / {
+            proxy_pass http://origin; proxy_cache all; proxy_cache_valid 1h; proxy_ignore_headers Cache-Control;
+        }""")
     posts = itertools.count()
 
     def first_views(size: int, count: int, side: Side) -> Cost:
@@ -326,28 +415,39 @@ def pages(builds: list[Side], peer: Side) -> Iterator[Row]:
 
     for size, count in ((4 * KB, 50), (500 * KB, 10)):
         create(peer.work, f"{size}.html", size)
-        yield Row(f"the first three views of a compared page, {label(size)}", CPU, "nginx, which compares nothing",
-                  partial(first_views, size, count))
+        yield Row(
+            f"the first three views of a compared page, {label(size)}",
+            CPU,
+            "nginx, which compares nothing",
+            partial(first_views, size, count),
+        )
 
 
 def addresses(builds: list[Side], peer: Side) -> Iterator[Row]:
     """A site that denies the address ranges in a file."""
     path = "/" + create(peer.work, "logo.jpg", KB).name
     for count in (100, 500_000):
-        networks = [f"{ipaddress.IPv4Address(number << 8)}/24" for number in random.Random(0).sample(range(1 << 16, 127 << 16), count)]
+        networks = [
+            f"{ipaddress.IPv4Address(number << 8)}/24"
+            for number in random.Random(0).sample(range(1 << 16, 127 << 16), count)
+        ]
         listed = peer.file("denied", "\n".join(networks))
         table = peer.file("geo", "".join(f"{network} 1;\n" for network in networks))
 
-        def restart(side: Side) -> Cost:
+        def restart(side: Side, listed: Path = listed, table: Path = table) -> Cost:
             while side.programs:
                 side.programs.pop().close()
             start = time.monotonic()
             if side.bin:
                 side.start_node(site={"origin": ORIGIN, "deny": [str(listed)]})
             else:
-                side.start_nginx("if ($denied) { return 403; } location / { proxy_pass http://origin; proxy_cache all; }",
-                                 f"geo $denied {{ include {table}; }}")
-            side.call("curl", "--fail", "--insecure", "--connect-to", "::127.0.0.1:", f"https://{HOST}:{side.port}{path}")
+                side.start_nginx(
+                    "if ($denied) { return 403; } location / { proxy_pass http://origin; proxy_cache all; }",
+                    f"geo $denied {{ include {table}; }}",
+                )
+            side.call(
+                "curl", "--fail", "--insecure", "--connect-to", "::127.0.0.1:", f"https://{HOST}:{side.port}{path}"
+            )
             return {TIME: time.monotonic() - start}
 
         yield Row(f"a first start with {count:,} denied ranges", TIME, "nginx's geo", restart, is_long=True)
@@ -367,7 +467,7 @@ def folder(builds: list[Side], peer: Side) -> Iterator[Row]:
         fifths = [paths[first::5] for first in range(5)]
         batches = {side: itertools.chain([paths], itertools.cycle(fifths)) for side in (*builds, peer)}
 
-        def next_batch(side: Side) -> Cost:
+        def next_batch(side: Side, batches: Mapping[Side, Iterator[list[str]]] = batches) -> Cost:
             time.sleep(1)  # A node trusts its copy of a file for this long.
             batch = next(batches[side])
             return requests(side, batch, len(batch))
@@ -389,13 +489,23 @@ def replay(_: list[Side], peer: Side) -> Iterator[Row]:
         ranks = chance.choices(range(1, urls + 1), [1 / rank for rank in range(1, urls + 1)], k=lines)
         sizes = [chance.randrange(2000, 62_000) for _ in range(urls + 1)]
         agent = BROWSER[0].removeprefix("user-agent: ")
-        log = peer.file("access.log", "".join(
-            f'{ipaddress.IPv4Address((10 << 24) + chance.randrange(10_000))} - - '
-            f'[{time.strftime("%d/%b/%Y:%T +0000", time.gmtime(1_800_000_000 + 86_400 * line // lines))}] '
-            f'"GET /post-{rank} HTTP/1.1" 200 {sizes[rank]} "-" "{agent}"\n' for line, rank in enumerate(ranks)))
-        yield Row(f"`neurod replay`, {lines:,} lines", TIME, "GoAccess", command("neurod", "replay", log),
-                  command("goaccess", log, "--no-global-config", "--no-progress", "--log-format=COMBINED", "--output=json"),
-                  is_long=lines > 100_000)
+        log = peer.file(
+            "access.log",
+            "".join(
+                f"{ipaddress.IPv4Address((10 << 24) + chance.randrange(10_000))} - - "
+                f"[{time.strftime('%d/%b/%Y:%T +0000', time.gmtime(1_800_000_000 + 86_400 * line // lines))}] "
+                f'"GET /post-{rank} HTTP/1.1" 200 {sizes[rank]} "-" "{agent}"\n'
+                for line, rank in enumerate(ranks)
+            ),
+        )
+        yield Row(
+            f"`neurod replay`, {lines:,} lines",
+            TIME,
+            "GoAccess",
+            command("neurod", "replay", log),
+            command("goaccess", log, "--no-global-config", "--no-progress", "--log-format=COMBINED", "--output=json"),
+            is_long=lines > 100_000,
+        )
 
 
 def idle(builds: list[Side], peer: Side) -> Iterator[Row]:
@@ -412,8 +522,17 @@ def idle(builds: list[Side], peer: Side) -> Iterator[Row]:
 
 
 # Each group, and the programs that it needs.
-GROUPS = {neuroctl: "etcd etcdctl curl", admin: "etcd h2load", objects: "h2load", proxy: "h2load", pages: "h2load",
-          addresses: "h2load curl", folder: "h2load", replay: "goaccess", idle: "h2load"}
+GROUPS = {
+    neuroctl: "etcd etcdctl curl",
+    admin: "etcd h2load",
+    objects: "h2load",
+    proxy: "h2load",
+    pages: "h2load",
+    addresses: "h2load curl",
+    folder: "h2load",
+    replay: "goaccess",
+    idle: "h2load",
+}
 
 
 def medians(row: Row, sides: list[Side], rounds: int) -> dict[str, float]:
@@ -427,24 +546,35 @@ def cells(row: Row, result: dict[str, float]) -> list[str]:
     def text(value: float) -> str:
         if row.figure == MEMORY:
             return f"{value:,.1f} MB"
-        return f"{value:,.2f} s" if value >= 1 else f"{value * 1e3:,.1f} ms" if value >= 1e-3 else f"{value * 1e6:.0f} µs"
+        return (
+            f"{value:,.2f} s" if value >= 1 else f"{value * 1e3:,.1f} ms" if value >= 1e-3 else f"{value * 1e6:.0f} µs"
+        )
 
     change = [text(result[BEFORE]), f"{result[NOW] / result[BEFORE]:.2f}"] if BEFORE in result else []
-    return [row.name, row.figure, text(result[NOW]), *change, f"{text(result[PEER])} ({row.peer})",
-            f"{result[NOW] / result[PEER]:.2f}"]
+    return [
+        row.name,
+        row.figure,
+        text(result[NOW]),
+        *change,
+        f"{text(result[PEER])} ({row.peer})",
+        f"{result[NOW] / result[PEER]:.2f}",
+    ]
 
 
 def run(options: argparse.Namespace, cleanup: ExitStack) -> None:
     work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     sites.prepare(work, HOST)
-    sites.run_nginx(sites.Server(cleanup, work, sites.ORIGIN_PORT, sites.ALL_CORES), f"""
+    sites.run_nginx(
+        sites.Server(cleanup, work, sites.ORIGIN_PORT, sites.ALL_CORES),
+        f"""
         access_log off; sendfile on; types {{ text/html html; image/jpeg jpg; }}
         server {{
             listen {sites.ORIGIN_PORT}; root {work}/files;
             location / {{ expires 1d; }}
             location /uploads/ {{ dav_methods PUT; create_full_put_path on; }}
             location ~ ^/private/([0-9]+)/ {{ add_header Cache-Control private; etag off; try_files /$1.html =404; }}
-        }}""")
+        }}""",
+    )
     results = []
     for group in options.groups:
         with ExitStack() as servers:
@@ -463,8 +593,10 @@ def run(options: argparse.Namespace, cleanup: ExitStack) -> None:
 def main() -> None:
     names = {group.__name__: group for group in GROUPS}
     parser = argparse.ArgumentParser(
-        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="groups:\n" + "\n".join(f"  {name:<10} {group.__doc__}" for name, group in names.items()))
+        description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        epilog="groups:\n" + "\n".join(f"  {name:<10} {group.__doc__}" for name, group in names.items()),
+    )
     parser.add_argument("groups", nargs="*", metavar="GROUP", help="the groups to measure (default: all)")
     parser.add_argument("--rounds", type=int, default=5, help="the number of measurements per row (default: 5)")
     options = sites.parse_options(parser, min_rounds=1)

@@ -59,6 +59,14 @@ class Program(ExitStack):
                 start_new_session=True)
         self.callback(stop, self.process)
 
+    @property
+    def pid(self):
+        return self.process.pid
+
+    def wait(self, seconds):
+        """Waits until the program exits by itself, and returns its exit status."""
+        return self.process.wait(seconds)
+
     def is_ready(self):
         """Returns whether the program can be used. Subclasses know more than that it has been started."""
         return True

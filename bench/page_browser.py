@@ -25,6 +25,7 @@ TIMEOUT_SECONDS = 180
 
 class Report(TypedDict):
     """The message of timings.js. Times are in milliseconds, and a file has a URL, a status, a protocol and a size."""
+
     first: float
     largest: float
     largestUrl: str
@@ -69,8 +70,9 @@ class Reports(ExitStack):
         target.set_up_host()
         profile.mkdir(exist_ok=True)
         url = f"https://localhost:{target.server.port}/{page}.html"
-        with Program(*chromium(target, profile), f"http://127.0.0.1:{REPORT_PORT}/start?{url}",
-                     log=profile / "output") as browser:
+        with Program(
+            *chromium(target, profile), f"http://127.0.0.1:{REPORT_PORT}/start?{url}", log=profile / "output"
+        ) as browser:
             browser.spawn()
             try:
                 report = self.received.get(timeout=TIMEOUT_SECONDS)
@@ -84,13 +86,29 @@ class Reports(ExitStack):
 
 def chromium(target: Target, profile: Path, host: str = "localhost") -> list[str]:
     """Returns the command line of a browser that reaches the target through the link, and no other server."""
-    key = subprocess.check_output(["openssl", "pkey", "-in", target.server.work / "key.pem", "-pubout", "-outform", "der"])
-    protocol = {"http/1.1": ["--disable-quic", "--disable-http2"], "h2": ["--disable-quic"],
-                "h3": [f"--origin-to-force-quic-on={host}:{target.server.port}"]}[target.protocol]
-    return ["chromium", "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--no-proxy-server",
-            "--disable-background-networking", "--disable-component-update", "--disable-extensions",
-            "--window-size=500,900", f"--user-data-dir={profile}", *protocol,
-            # Chromium otherwise uses dictionaries only with certificates from a public authority.
-            "--disable-features=CompressionDictionaryTransportRequireKnownRootCert",
-            f"--host-resolver-rules=MAP {host} {FAR}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
-            f"--ignore-certificate-errors-spki-list={base64.b64encode(hashlib.sha256(key).digest()).decode()}"]
+    key = subprocess.check_output(
+        ["openssl", "pkey", "-in", target.server.work / "key.pem", "-pubout", "-outform", "der"]
+    )
+    protocol = {
+        "http/1.1": ["--disable-quic", "--disable-http2"],
+        "h2": ["--disable-quic"],
+        "h3": [f"--origin-to-force-quic-on={host}:{target.server.port}"],
+    }[target.protocol]
+    return [
+        "chromium",
+        "--headless",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--no-first-run",
+        "--no-proxy-server",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-extensions",
+        "--window-size=500,900",
+        f"--user-data-dir={profile}",
+        *protocol,
+        # Chromium otherwise uses dictionaries only with certificates from a public authority.
+        "--disable-features=CompressionDictionaryTransportRequireKnownRootCert",
+        f"--host-resolver-rules=MAP {host} {FAR}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+        f"--ignore-certificate-errors-spki-list={base64.b64encode(hashlib.sha256(key).digest()).decode()}",
+    ]

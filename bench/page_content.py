@@ -65,18 +65,29 @@ def download_releases() -> list[Path]:
     for folder in folders:
         if not (folder / "package").exists():
             folder.mkdir(parents=True, exist_ok=True)
-            name = subprocess.check_output(["npm", "pack", "--loglevel=error", f"{PACKAGE}@{folder.name}"], cwd=folder, text=True)
+            name = subprocess.check_output(
+                ["npm", "pack", "--loglevel=error", f"{PACKAGE}@{folder.name}"], cwd=folder, text=True
+            )
             with tarfile.open(folder / name.strip()) as archive:
-                archive.extractall(folder, [each for each in archive if each.isfile() and ".." not in each.name
-                                            and each.name.startswith("package/dist/")])
+                archive.extractall(
+                    folder,
+                    [
+                        each
+                        for each in archive
+                        if each.isfile() and ".." not in each.name and each.name.startswith("package/dist/")
+                    ],
+                )
     return [folder / "package/dist" for folder in folders]
 
 
 def html(page: Page) -> str:
     words, chance = re.findall(r"\w+", (ROOT / "LICENSE").read_text()), random.Random(1)
     scripts = "".join(f"<script {page.script_attribute} src={name}.js></script>" for name in ("jquery", "bootstrap"))
-    cards = "".join(f"<div class=col-md-6><img src={number}.jpg width=600 height=400 {page.thumbnail_attribute}>"
-                    f"<p>{' '.join(chance.choices(words, k=60))}</div>" for number in range(page.thumbnails))
+    cards = "".join(
+        f"<div class=col-md-6><img src={number}.jpg width=600 height=400 {page.thumbnail_attribute}>"
+        f"<p>{' '.join(chance.choices(words, k=60))}</div>"
+        for number in range(page.thumbnails)
+    )
     return f"""<!doctype html><meta charset=utf-8><meta name=viewport content="width=device-width">
         <link rel=icon href="data:,">{reporting_script()}
         <link rel=stylesheet href=bootstrap.css><link rel=stylesheet href=theme.css>
@@ -87,8 +98,10 @@ def html(page: Page) -> str:
 
 
 def create_image(photo: Path, file: Path, width: int, height: int) -> None:
-    subprocess.run(["vips", "thumbnail", photo, f"{file}{JPEG_OPTIONS}", str(width), f"--height={height}", "--crop=centre"],
-                   check=True)
+    subprocess.run(
+        ["vips", "thumbnail", photo, f"{file}{JPEG_OPTIONS}", str(width), f"--height={height}", "--crop=centre"],
+        check=True,
+    )
 
 
 def create_gallery(folder: Path, photos: Path) -> None:
@@ -132,7 +145,7 @@ def prepare_copy(file: Path) -> None:
 
 def create_site(folder: Path, photos: Path, releases: list[Path]) -> None:
     create_gallery(folder, photos)
-    for release, page in zip(releases, (OLD_PAGE, NEW_PAGE)):
+    for release, page in zip(releases, (OLD_PAGE, NEW_PAGE), strict=False):
         add_release(folder, release, page)
     with ThreadPoolExecutor(os.cpu_count()) as workers:
         list(workers.map(prepare_copy, list(folder.rglob("*"))))

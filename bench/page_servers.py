@@ -28,7 +28,9 @@ BEST_INITIAL_PACKETS = 32
 # Debian's nginx.conf suggests this compression in its comments.
 COMMON_GZIP = "gzip on; gzip_vary on; gzip_comp_level 6; gzip_types text/css text/javascript image/svg+xml;"
 # A node may keep the origin's pages, but a browser has to revalidate them, as it does with the best nginx.
-ORIGIN_LIFETIMES = 'expires 1y; location ~ [.]html$ { expires off; add_header Cache-Control "max-age=0, s-maxage=86400"; }'
+ORIGIN_LIFETIMES = (
+    'expires 1y; location ~ [.]html$ { expires off; add_header Cache-Control "max-age=0, s-maxage=86400"; }'
+)
 AVIF_COPIES = """
     set $copy ""; if ($http_accept ~ image/avif) { set $copy .avif; }
     location ~ [.]jpg$ { add_header Vary Accept; try_files $uri$copy $uri =404; }"""
@@ -37,6 +39,7 @@ AVIF_COPIES = """
 @dataclass(frozen=True)
 class Target:
     """A server, and the ALPN name of the protocol that clients use with it."""
+
     server: sites.Server
     protocol: str
 
@@ -57,16 +60,25 @@ def sysctl(name: str, value: object) -> None:
 
 def serve_folder(server: sites.Server, program: str, folder: Path, settings: str) -> None:
     types = "".join(f"{name} {end};" for end, name in (TEXT_TYPES | OTHER_TYPES).items())
-    sites.run_nginx(server, f"""
+    sites.run_nginx(
+        server,
+        f"""
         access_log off; sendfile on; tcp_nopush on; types {{ {types} }}
-        server {{ root {folder}; {settings} }}""", program=program)
+        server {{ root {folder}; {settings} }}""",
+        program=program,
+    )
 
 
 def nginx(server: sites.Server, program: str, folder: Path, settings: str) -> None:
-    serve_folder(server, program, folder, f"""
+    serve_folder(
+        server,
+        program,
+        folder,
+        f"""
         listen {server.port} ssl http2;
         ssl_protocols TLSv1.3; ssl_certificate {server.work}/cert.pem; ssl_certificate_key {server.work}/key.pem;
-        {settings}""")
+        {settings}""",
+    )
 
 
 def best_transport(server: sites.Server, program: str) -> str:
@@ -78,17 +90,23 @@ def best_transport(server: sites.Server, program: str) -> str:
 
 def best_nginx(server: sites.Server, program: str, folder: Path, settings: str = "") -> None:
     # This does the work of the module for brotli_static, which few builds include. Chromium always accepts Brotli.
-    copies = "".join(f"location ~ [.]{end}$ {{ try_files $uri.br =404; default_type {name};"
-                     f" add_header Content-Encoding br; expires {'epoch' if end == 'html' else '1y'}; }}"
-                     for end, name in TEXT_TYPES.items())
+    copies = "".join(
+        f"location ~ [.]{end}$ {{ try_files $uri.br =404; default_type {name};"
+        f" add_header Content-Encoding br; expires {'epoch' if end == 'html' else '1y'}; }}"
+        for end, name in TEXT_TYPES.items()
+    )
     nginx(server, program, folder, f"{best_transport(server, program)} expires 1y; {copies} {settings}")
 
 
 def neurocache(server: sites.Server, directory: Path, origin: str, **settings: str) -> None:
     server.has_h3 = server.has_jit = True
     site = {"origin": origin, "cert": f"{server.work}/cert.pem", "key": f"{server.work}/key.pem", **settings}
-    server.node("--slab-size", "1g", origins={"sites": {"localhost": site}, "listen": [{"https": f"0.0.0.0:{server.port}"}]},
-                neurod=directory / "neurod").launch()
+    server.node(
+        "--slab-size",
+        "1g",
+        origins={"sites": {"localhost": site}, "listen": [{"https": f"0.0.0.0:{server.port}"}]},
+        neurod=directory / "neurod",
+    ).launch()
 
 
 def create_folder(cleanup: ExitStack) -> Path:
@@ -109,14 +127,16 @@ def start_origin(options: argparse.Namespace, cleanup: ExitStack, folder: Path) 
 
 def start(options: argparse.Namespace, cleanup: ExitStack, folder: Path, origin: str) -> list[Target]:
     """Starts the selected servers, and returns a target for each of their protocols."""
-    setups = {"debian": partial(nginx, program=options.nginx, folder=folder, settings="gzip on;"),
-              "common": partial(nginx, program=options.nginx, folder=folder, settings=COMMON_GZIP),
-              "best": partial(best_nginx, program=options.nginx, folder=folder),
-              "avif": partial(best_nginx, program=options.nginx, folder=folder, settings=AVIF_COPIES),
-              "node": partial(neurocache, directory=options.bin, origin=origin),
-              "images": partial(neurocache, directory=options.bin, origin=origin, images="on"),
-              "folder": partial(neurocache, directory=options.bin, origin=str(folder)),
-              "before": partial(neurocache, directory=options.before, origin=origin)}
+    setups = {
+        "debian": partial(nginx, program=options.nginx, folder=folder, settings="gzip on;"),
+        "common": partial(nginx, program=options.nginx, folder=folder, settings=COMMON_GZIP),
+        "best": partial(best_nginx, program=options.nginx, folder=folder),
+        "avif": partial(best_nginx, program=options.nginx, folder=folder, settings=AVIF_COPIES),
+        "node": partial(neurocache, directory=options.bin, origin=origin),
+        "images": partial(neurocache, directory=options.bin, origin=origin, images="on"),
+        "folder": partial(neurocache, directory=options.bin, origin=str(folder)),
+        "before": partial(neurocache, directory=options.before, origin=origin),
+    }
     targets = []
     for port, name in enumerate(options.servers, 8443):
         server = sites.Server(cleanup, folder.parent, port, sites.ALL_CORES)
@@ -126,13 +146,14 @@ def start(options: argparse.Namespace, cleanup: ExitStack, folder: Path, origin:
     return targets
 
 
-def measure(options: argparse.Namespace, shape: Shape, targets: list[Target],
-            measurement: Callable[[Target], T]) -> dict[Target, list[T]]:
+def measure(
+    options: argparse.Namespace, shape: Shape, targets: list[Target], measurement: Callable[[Target], T]
+) -> dict[Target, list[T]]:
     """Returns each target's measurements over a link. The order is reversed in every other round."""
     results: dict[Target, list[T]] = {target: [] for target in targets}
     with Link(shape, QUEUE_MS) as link:
         for number in range(options.rounds):
-            for target in targets[::-1 if number % 2 else 1]:
+            for target in targets[:: -1 if number % 2 else 1]:
                 link.use_congestion_control(options.congestion, target.initial_packets())
                 results[target].append(measurement(target))
     return results
@@ -156,16 +177,35 @@ def shape(text: str) -> Shape:
 def parse_options(parser: argparse.ArgumentParser, servers: Iterable[str]) -> argparse.Namespace:
     """Adds the options that both scripts have, and parses the command line. The parser must supply their defaults."""
     parser.add_argument("--rounds", type=int, help="the number of measurements per row (default: %(default)s)")
-    parser.add_argument("--links", nargs="+", type=shape, metavar="MBIT:RTT[:LOSS]",
-                        help=f"the links, with the loss in percent (default: {parser.get_default('links')[0]})".replace("%", "%%"))
-    parser.add_argument("--servers", nargs="+", choices=[*servers, "before"],
-                        help=f"the servers (default: {' '.join(parser.get_default('servers'))})")
-    parser.add_argument("--protocols", nargs="+", choices=["http/1.1", "h2", "h3"],
-                        help=f"the protocols (default: {' '.join(parser.get_default('protocols'))})")
-    parser.add_argument("--nginx", default="nginx", metavar="PROGRAM", help="the nginx to run (default: the one on the PATH)")
-    parser.add_argument("--congestion", default="cubic", metavar="NAME",
-                        help="TCP's congestion control for all servers (default: cubic)")
-    options = sites.parse_options(parser, min_rounds=1)
+    parser.add_argument(
+        "--links",
+        nargs="+",
+        type=shape,
+        metavar="MBIT:RTT[:LOSS]",
+        help=f"the links, with the loss in percent (default: {parser.get_default('links')[0]})".replace("%", "%%"),
+    )
+    parser.add_argument(
+        "--servers",
+        nargs="+",
+        choices=[*servers, "before"],
+        help=f"the servers (default: {' '.join(parser.get_default('servers'))})",
+    )
+    parser.add_argument(
+        "--protocols",
+        nargs="+",
+        choices=["http/1.1", "h2", "h3"],
+        help=f"the protocols (default: {' '.join(parser.get_default('protocols'))})",
+    )
+    parser.add_argument(
+        "--nginx", default="nginx", metavar="PROGRAM", help="the nginx to run (default: the one on the PATH)"
+    )
+    parser.add_argument(
+        "--congestion",
+        default="cubic",
+        metavar="NAME",
+        help="TCP's congestion control for all servers (default: cubic)",
+    )
+    options: argparse.Namespace = sites.parse_options(parser, min_rounds=1)
     if options.before and "before" not in options.servers:
         options.servers.append("before")
     if "before" in options.servers and not options.before:

@@ -56,21 +56,23 @@ def configuration(sites: int, redirects: int, site_port: int, origin_port: int) 
         lines += [f"  site-{site}.test:", f"    origin: http://127.0.0.1:{origin_port}", "    preset: wordpress"]
         if redirects:
             lines.append("    routes:")
-        lines += [f'      - {{ path: /blog/an-old-post-{post}, redirect: "/articles/the-same-post-{post} 301" }}'
-                  for post in range(redirects)]
+        lines += [
+            f'      - {{ path: /blog/an-old-post-{post}, redirect: "/articles/the-same-post-{post} 301" }}'
+            for post in range(redirects)
+        ]
     return "\n".join(lines) + "\n"
 
 
 def cpu_seconds(node: Node) -> float:
     """Returns the CPU time that the node's process has used so far."""
-    fields = Path(f"/proc/{node.process.pid}/stat").read_text().rpartition(")")[2].split()
+    fields = Path(f"/proc/{node.pid}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def nanos_by_thread(node: Node) -> dict[str, int]:
     """Returns the CPU time of each of the node's threads, except for the JIT compiler's."""
     times = {}
-    for thread in Path(f"/proc/{node.process.pid}/task").iterdir():
+    for thread in Path(f"/proc/{node.pid}/task").iterdir():
         with suppress(FileNotFoundError, ProcessLookupError):  # The thread has just ended.
             if "Compiler" not in (thread / "comm").read_text():
                 times[thread.name] = int((thread / "schedstat").read_text().split()[0])
@@ -80,8 +82,15 @@ def nanos_by_thread(node: Node) -> dict[str, int]:
 def apply(node: Node, neuroctl: Path, text: str) -> subprocess.CompletedProcess[str]:
     token = next(node.home.rglob("token")).read_text().strip()
     command = [neuroctl, "--endpoints", node.member["raft"], "config", "apply", node.write("sites.yaml", text)]
-    return subprocess.run(command, env=os.environ | node.env | {"NEURO_TOKEN": token}, stdin=subprocess.DEVNULL,
-                          capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
+    return subprocess.run(
+        command,
+        env=os.environ | node.env | {"NEURO_TOKEN": token},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT_SECONDS,
+        check=False,
+    )
 
 
 def apply_seconds(node: Node, neuroctl: Path, text: str) -> float:
@@ -156,10 +165,20 @@ def case(text: str) -> tuple[int, int]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("cases", nargs="*", type=case, metavar="SITESxREDIRECTS", default=[*map(case, CASES)],
-                        help=f"the configurations to measure (default: {' '.join(CASES)})")
-    parser.add_argument("--bin", type=Path, default=ROOT / "bin",
-                        help="the directory that contains neurod and neuroctl (default: this clone's bin)")
+    parser.add_argument(
+        "cases",
+        nargs="*",
+        type=case,
+        metavar="SITESxREDIRECTS",
+        default=[*map(case, CASES)],
+        help=f"the configurations to measure (default: {' '.join(CASES)})",
+    )
+    parser.add_argument(
+        "--bin",
+        type=Path,
+        default=ROOT / "bin",
+        help="the directory that contains neurod and neuroctl (default: this clone's bin)",
+    )
     parser.add_argument("--port", type=int, default=9080, help="the first of three free ports (default: 9080)")
     options = parser.parse_args()
     with ThreadingHTTPServer(("127.0.0.1", 0), Origin) as origin:

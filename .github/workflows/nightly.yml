@@ -22,15 +22,15 @@ jobs:
           - { command: explore, time: 2h }
           - { command: fuzz, time: 10m }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
           cache: maven
       - name: Restore the fuzzing corpus from previous nights
         if: matrix.command == 'fuzz'
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: target/fuzz/corpus
           key: fuzz-corpus-${{ github.run_id }}
@@ -45,7 +45,7 @@ jobs:
         if: ${{ !cancelled() && matrix.command == 'explore' }}
         run: ./mvnw -B -Dquick -pl raft/library -am verify -Dtest=None -Dit.test=PlantedBugsSlowIT -Dsim.rare=true
       - if: ${{ !cancelled() && matrix.command == 'fuzz' }}
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v6
         with:
           path: target/fuzz/corpus
           key: fuzz-corpus-${{ github.run_id }}
@@ -56,7 +56,7 @@ jobs:
           git add --all -- '*/src/test/*'
           git diff --cached --binary >target/failures.patch
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.command }}
           path: |
@@ -69,8 +69,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -96,20 +96,20 @@ jobs:
       image: node:26-bookworm
       options: --privileged
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none
       - run: .ci/run applications ${{ matrix.option }}
       - if: ${{ !cancelled() }}
         run: find target/applications -name results.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: applications${{ matrix.option }}
           path: target/applications
@@ -122,19 +122,19 @@ jobs:
       image: node:26-bookworm
       options: --privileged
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
-      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run conformance
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: conformance
           path: target/conformance
@@ -149,8 +149,8 @@ jobs:
       contents: write
       pull-requests: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: explore
           merge-multiple: true

@@ -26,23 +26,23 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
-      - uses: azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1
-      - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
+      - uses: azure/setup-helm@2f5e7bc67f1f9972ab16657bb795f36d8f04de0e # v5.1.0
+      - uses: helm/kind-action@ea822c7bf1874f08e5a491df991c228edffc3376 # v1.15.2
         with:
           install_only: true
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run packages
       - name: Check that the tag matches the version in pom.xml
         if: github.ref_type == 'tag'
         run: ls "target/packages/neurocache_${GITHUB_REF_NAME#v}_${{ matrix.arch }}.deb"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.arch }}
           path: target/packages/neurocache*
@@ -55,14 +55,17 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
       - run: .ci/run
 
   # This job has permission to publish, so it runs no third-party actions. The runner provides Helm.
@@ -76,10 +79,10 @@ jobs:
       attestations: write
       packages: read
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: packages-*
       # Copy the two artifacts one after the other, because both contain the Helm chart.
@@ -93,7 +96,7 @@ jobs:
           registry=${REGISTRY:-$(gh api "$GITHUB_API_URL/packages/container-registry-url" --jq '.url | split("/")[2]')}
           .ci/publish --no-push release "$registry/${GITHUB_REPOSITORY,,}" >notes.md
       - run: cd release && sha256sum neurocache* >SHA256SUMS
-      - uses: actions/attest-build-provenance@v2
+      - uses: actions/attest@v4
         with:
           subject-checksums: release/SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md release/*

@@ -21,7 +21,7 @@ jobs:
       TAG: ${{ github.event.release.tag_name }}
       REGISTRY: ${{ vars.REGISTRY }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: gh release download "$TAG" --dir release

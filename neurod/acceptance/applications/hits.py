@@ -19,8 +19,15 @@ from system import expect, expect_clean_logs, install_chromium, install_debian_p
 
 # Django's magazine takes the place of its blog, whose pages state a lifetime and are therefore never compared.
 SITES: dict[str, type[Site]] = {
-    "wordpress": WordPress, "ghost": GhostMagazine, "django": DjangoMagazine, "nextjs": NextJsMagazine, "nuxt": Nuxt,
-    "express": Express, "gitea": Gitea, "redmine": Redmine, "dokuwiki": DokuWiki,
+    "wordpress": WordPress,
+    "ghost": GhostMagazine,
+    "django": DjangoMagazine,
+    "nextjs": NextJsMagazine,
+    "nuxt": Nuxt,
+    "express": Express,
+    "gitea": Gitea,
+    "redmine": Redmine,
+    "dokuwiki": DokuWiki,
 }
 MAX_PAGES = 5
 # These guests open each page before the measured ones, which gives the node its chance to store the page.

@@ -12,6 +12,7 @@ import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from typing import Self
 
 from launcher import NEUROD, ROOT, Failure, Node, form_cluster
 from release import Origin, neuroctl
@@ -60,7 +61,7 @@ class Visitors:
         with self.lock:
             self.in_service.add(node)
 
-    def __enter__(self) -> "Visitors":
+    def __enter__(self) -> Self:
         self.thread.start()
         return self
 
@@ -143,9 +144,14 @@ def main() -> None:
     release, port = options.checkout.absolute(), options.port
     with ExitStack() as stack:
         origin = stack.enter_context(Origin(port + 6))
-        nodes = [stack.enter_context(Node("--slab-size", "32m", "--drain-delay", "0s", ports=(first, first + 1),
-                                          neurod=release / "bin/neurod"))
-                 for first in range(port, port + 6, 2)]
+        nodes = [
+            stack.enter_context(
+                Node(
+                    "--slab-size", "32m", "--drain-delay", "0s", ports=(first, first + 1), neurod=release / "bin/neurod"
+                )
+            )
+            for first in range(port, port + 6, 2)
+        ]
         form_cluster(nodes)
         for node in nodes:
             node.spawn()

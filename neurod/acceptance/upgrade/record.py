@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Records a data directory and a backup with a released build, as test data for FormatsIT.
 
     PYTHONPATH=bench python3 neurod/acceptance/upgrade/record.py CHECKOUT [--port FIRST]
@@ -25,8 +24,10 @@ HOST = "shop.example"
 VISITS = 7
 CENTURY_SECONDS = 100 * 365 * 86400
 # These files describe the process or the machine, or are empty space, and a node makes them again.
-LEFT_OUT = re.compile(r"lock|address|bound|local-token|access\.log.*|snapshots/.*|raft/(lease|spare-.*)"
-                      r"|tls/(?!acme/|ca\.pem).*")
+LEFT_OUT = re.compile(
+    r"lock|address|bound|local-token|access\.log.*|snapshots/.*|raft/(lease|spare-.*)"
+    r"|tls/(?!acme/|ca\.pem).*"
+)
 
 
 def run(*command: object) -> None:
@@ -36,16 +37,52 @@ def run(*command: object) -> None:
 def authority(folder: Path, port: int) -> Program:
     """Returns a Pebble that validates nothing and issues certificates for a century. The file trust.p12 trusts it."""
     cert, key = folder / "cert.pem", folder / "key.pem"
-    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key,
-        "-out", cert, "-subj", "/CN=pebble", "-addext", "subjectAltName=IP:127.0.0.1")
+    run(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:P-256",
+        "-nodes",
+        "-keyout",
+        key,
+        "-out",
+        cert,
+        "-subj",
+        "/CN=pebble",
+        "-addext",
+        "subjectAltName=IP:127.0.0.1",
+    )
     jdk = subprocess.check_output(ROOT / "bin/find-jdk", text=True).strip()
-    run(f"{jdk}/bin/keytool", "-importcert", "-noprompt", "-file", cert, "-keystore", folder / "trust.p12",
-        "-storepass", "public")
-    settings = {"listenAddress": f"127.0.0.1:{port}", "certificate": str(cert), "privateKey": str(key),
-                "httpPort": port, "tlsPort": port, "certificateValidityPeriod": CENTURY_SECONDS}
+    run(
+        f"{jdk}/bin/keytool",
+        "-importcert",
+        "-noprompt",
+        "-file",
+        cert,
+        "-keystore",
+        folder / "trust.p12",
+        "-storepass",
+        "public",
+    )
+    settings = {
+        "listenAddress": f"127.0.0.1:{port}",
+        "certificate": str(cert),
+        "privateKey": str(key),
+        "httpPort": port,
+        "tlsPort": port,
+        "certificateValidityPeriod": CENTURY_SECONDS,
+    }
     (folder / "pebble.json").write_text(json.dumps({"pebble": settings}))
-    return Program("pebble", "-config", folder / "pebble.json", log=folder / "pebble.log",
-                   env={"PEBBLE_VA_ALWAYS_VALID": "1", "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"})
+    return Program(
+        "pebble",
+        "-config",
+        folder / "pebble.json",
+        log=folder / "pebble.log",
+        env={"PEBBLE_VA_ALWAYS_VALID": "1", "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"},
+    )
 
 
 def configure(node: Node, checkout: Path, origin: str, directory: str) -> None:
@@ -57,8 +94,9 @@ def configure(node: Node, checkout: Path, origin: str, directory: str) -> None:
     both = local.replace("sites:\n", "sites:\n" + site, 1)
     both = both.replace("listen:\n", 'listen:\n  - https: "127.0.0.1:0"\n', 1)
     acme = f'acme: {{ email: "ops@{HOST}", directory: "{directory}" }}\n'
-    neuroctl(checkout, node, "config", "apply", node.write("new.yaml", both + acme), "--yes",
-             tolerated="restart the node")
+    neuroctl(
+        checkout, node, "config", "apply", node.write("new.yaml", both + acme), "--yes", tolerated="restart the node"
+    )
     node.restart()
     node.wait_until((node.home / f"data/tls/acme/{HOST}.pem").exists)
     # Without the setting, a node that opens the data later does not look for the authority.
@@ -90,18 +128,26 @@ def fill(node: Node, checkout: Path, backup: Path) -> dict[str, object]:
     seconds = int(time.time())
     neuroctl(checkout, node, "put", "in-snapshot", "one")
     token = (node.home / "data/token").read_text().strip()
-    upload = urllib.request.Request(f"{node.api_url}/cache/upload", b"uploaded", {"Authorization": f"Bearer {token}"},
-                                    method="PUT")
+    upload = urllib.request.Request(
+        f"{node.api_url}/cache/upload", b"uploaded", {"Authorization": f"Bearer {token}"}, method="PUT"
+    )
     urllib.request.build_opener(urllib.request.ProxyHandler({})).open(upload).close()
-    tokens = {scope: neuroctl(checkout, node, "token", "create", "--scope", scope, "--name", scope).strip()
-              for scope in ("read", "purge", "admin")}
+    tokens = {
+        scope: neuroctl(checkout, node, "token", "create", "--scope", scope, "--name", scope).strip()
+        for scope in ("read", "purge", "admin")
+    }
     count = len(node.api("/admin/config/history")["versions"])
     versions = [node.request("GET", f"/admin/config?version={number}")[1] for number in range(1, count + 1)]
     neuroctl(checkout, node, "snapshot", "save", backup)
     neuroctl(checkout, node, "put", "in-log", "two")
-    return {"seconds": seconds, "visits": VISITS, "tokens": tokens, "configurations": versions,
-            "secret": (node.home / "data/secret").read_text(),
-            "certificate": (node.home / f"data/tls/acme/{HOST}.pem").read_text()}
+    return {
+        "seconds": seconds,
+        "visits": VISITS,
+        "tokens": tokens,
+        "configurations": versions,
+        "secret": (node.home / "data/secret").read_text(),
+        "certificate": (node.home / f"data/tls/acme/{HOST}.pem").read_text(),
+    }
 
 
 def main() -> None:
@@ -115,8 +161,18 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as name, Origin(port + 2), authority(Path(name), port + 3) as pebble:
         pebble.launch(lambda: is_listening(port + 3))
         trust = f"-Djavax.net.ssl.trustStore={name}/trust.p12 -Djavax.net.ssl.trustStorePassword=public"
-        with Node(*arguments, "--slab-size", "8m", "--drain-delay", "0s", "--log-level", "info", ports=(port, port + 1),
-                  neurod=checkout / "bin/neurod", env={"NEURO_JAVA_OPTS": trust}) as node:
+        with Node(
+            *arguments,
+            "--slab-size",
+            "8m",
+            "--drain-delay",
+            "0s",
+            "--log-level",
+            "info",
+            ports=(port, port + 1),
+            neurod=checkout / "bin/neurod",
+            env={"NEURO_JAVA_OPTS": trust},
+        ) as node:
             node.launch()
             configure(node, checkout, arguments[0], f"https://127.0.0.1:{port + 3}/dir")
             backup = Path(name, "backup.snap")

@@ -41,8 +41,15 @@ class Origin(ThreadingHTTPServer):
 def neuroctl(checkout: Path, node: Node, *arguments: object, tolerated: str | None = None) -> str:
     """Runs a checkout's neuroctl against a node, and returns what it prints. It may fail with the `tolerated` text."""
     variables = os.environ | node.env | {"NEURO_DATA_DIR": str(node.home / "data")}
-    result = subprocess.run([checkout / "bin/neuroctl", *map(str, arguments)], env=variables, capture_output=True,
-                            text=True, timeout=API_TIMEOUT_SECONDS, stdin=subprocess.DEVNULL, check=False)
+    result = subprocess.run(
+        [checkout / "bin/neuroctl", *map(str, arguments)],
+        env=variables,
+        capture_output=True,
+        text=True,
+        timeout=API_TIMEOUT_SECONDS,
+        stdin=subprocess.DEVNULL,
+        check=False,
+    )
     if result.returncode != 0 and not (tolerated and tolerated in result.stdout + result.stderr):
         raise Failure(f"neuroctl {arguments[0]} failed:\n{result.stdout}{result.stderr}\n{node.output()}")
     return result.stdout

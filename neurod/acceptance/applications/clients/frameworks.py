@@ -28,11 +28,21 @@ class Framework:
 
 FRAMEWORKS = [
     Framework(
-        "sveltekit", "src/hooks.server.js", "vite build", "node build",
-        "{}/__data.json?x-sveltekit-invalidated=01", "{}?/like"),
+        "sveltekit",
+        "src/hooks.server.js",
+        "vite build",
+        "node build",
+        "{}/__data.json?x-sveltekit-invalidated=01",
+        "{}?/like",
+    ),
     Framework(
-        "react-router", "app/root.jsx", "react-router build", "node_modules/.bin/react-router-serve build/server/index.js",
-        "{}.data", "{}.data"),
+        "react-router",
+        "app/root.jsx",
+        "react-router build",
+        "node_modules/.bin/react-router-serve build/server/index.js",
+        "{}.data",
+        "{}.data",
+    ),
 ]
 
 
@@ -49,7 +59,9 @@ def check(directory: Path, logs: Path, record: Callable[[str, Callable[[], None]
         with open(project / framework.recipe_file, "a") as file:
             file.write(example("applications.md", framework.recipe_file))
         run("npm", "exec", "--call", framework.build, cwd=project)
-        server = background(*framework.serve.split(), log=logs / f"{name}.log", cwd=project, env={"PORT": str(ORIGIN_PORT)})
+        server = background(
+            *framework.serve.split(), log=logs / f"{name}.log", cwd=project, env={"PORT": str(ORIGIN_PORT)}
+        )
         with server, Node(logs / f"node-{name}.log") as node:
             eventually(lambda: expect_listener(ORIGIN_PORT))
             node.start_service(f"neurod localhost:{ORIGIN_PORT}")
@@ -59,7 +71,10 @@ def check(directory: Path, logs: Path, record: Callable[[str, Callable[[], None]
 
 def page_and_data(framework: Framework, path: str) -> list[Response]:
     guest = Browser(SITE)
-    return [guest.get(path).expect("likes"), guest.fetch("GET", framework.data.format(path), None, FETCH).expect("likes")]
+    return [
+        guest.get(path).expect("likes"),
+        guest.fetch("GET", framework.data.format(path), None, FETCH).expect("likes"),
+    ]
 
 
 def expect_hits(framework: Framework, path: str) -> None:

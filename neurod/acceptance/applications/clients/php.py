@@ -35,12 +35,16 @@ def check(directory: Path, logs: Path, record: Callable[[str, Callable[[], None]
     site = site.replace("/var/www/blog", str(root)).replace("/run/php/php-fpm.sock", str(socket))
     (directory / "nginx.conf").write_text(
         f"daemon off; master_process off; user root; pid nginx.pid; events {{}}\n"
-        f"http {{ access_log off; client_body_temp_path {directory}/bodies;\n{site}}}")
+        f"http {{ access_log off; client_body_temp_path {directory}/bodies;\n{site}}}"
+    )
     (directory / "php.conf").write_text(
-        f"error_log = {logs}/php.log\n[www]\nlisten = {socket}\npm = static\npm.max_children = 2\n")
+        f"error_log = {logs}/php.log\n[www]\nlisten = {socket}\npm = static\npm.max_children = 2\n"
+    )
     fpm = max(Path("/usr/sbin").glob("php-fpm*"))
     with (
-        background(fpm, "--nodaemonize", "--allow-to-run-as-root", "--fpm-config", directory / "php.conf", log=logs / "php.log"),
+        background(
+            fpm, "--nodaemonize", "--allow-to-run-as-root", "--fpm-config", directory / "php.conf", log=logs / "php.log"
+        ),
         background("nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr", log=logs / "origin.log"),
         Node(logs / "node.log") as node,
     ):
@@ -62,7 +66,9 @@ def expect_variables(target: str, **wanted: str) -> None:
 
 
 def check_visitor() -> None:
-    expect_variables("/", REMOTE_ADDR=VISITOR, HTTPS="on", REQUEST_SCHEME="https", SERVER_NAME="localhost", SERVER_PORT="443")
+    expect_variables(
+        "/", REMOTE_ADDR=VISITOR, HTTPS="on", REQUEST_SCHEME="https", SERVER_NAME="localhost", SERVER_PORT="443"
+    )
 
 
 def check_scripts() -> None:
