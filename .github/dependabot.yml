@@ -5,6 +5,12 @@ updates:
   - package-ecosystem: maven
     directory: /
     schedule: { interval: weekly }
+    # pom.xml gives the reasons for these pins.
+    ignore:
+      - dependency-name: "net.jqwik:*"
+      - dependency-name: "com.microsoft.onnxruntime:*"
+      - dependency-name: "org.junit:*"
+        update-types: ["version-update:semver-major"]
     groups:
       # Netty is updated separately, because each update requires a review of docs/internals/workarounds.md.
       netty:
@@ -13,7 +19,7 @@ updates:
         exclude-patterns: ["io.netty*"]
         update-types: [minor, patch]
   - package-ecosystem: npm
-    directories: [/web, /neurod/acceptance/applications/sites/apollo, /neurod/acceptance/applications/sites/astro, /neurod/acceptance/applications/sites/ipx, /neurod/acceptance/applications/sites/nextjs]
+    directories: [/web, /bench/day/recorder, "/neurod/acceptance/applications/sites/*"]
     schedule: { interval: weekly }
     groups:
       npm:
