@@ -78,7 +78,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <jmh.version>1.37</jmh.version>
     <!-- JUnit stays at 5.x because jqwik 1.9.3 is built for that version's test platform. -->
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <flupke.version>0.9.4</flupke.version>
     <!-- kwik 0.10.9 depends on a version of agent15 that is not in Maven Central. -->
     <kwik.version>0.10.8</kwik.version>
