@@ -122,6 +122,7 @@ class GhostMagazine(Site):
             with download_directory(cls.RELEASE.name) as directory:
                 run("npm", "pack", f"ghost@{cls.VERSION}", cwd=directory)
                 run("tar", "--extract", "--file", f"{cls.RELEASE.name}.tgz", cwd=directory)
+                # This is the release of pnpm that Ghost names in its package.json.
                 run("npx", "--yes", "pnpm@12.4.2", "install", "--prod", "--frozen-lockfile", "--ignore-scripts",
                     cwd=directory / "package", env=cls.OLDER_NODE)
                 (directory / "package").rename(cls.RELEASE)
