@@ -38,8 +38,8 @@ def articles(media_url):
 def write_files(directory):
     chance = random.Random("files")
     files = {EMPTY_FILE: b""} | {name: chance.randbytes(size) for name, size in DOWNLOADS.items()}
-    files |= {f"photo-{number}.png": _photo(chance, chance.randint(200, 500)) for number in ARTICLES}
-    files |= {name: _photo(chance, chance.randint(300, 1100)) for name in ARCHIVE}
+    files |= {f"photo-{number}.png": photo(chance, chance.randint(200, 500)) for number in ARTICLES}
+    files |= {name: photo(chance, chance.randint(300, 1100)) for name in ARCHIVE}
     files |= dict.fromkeys(EMPTY_PHOTOS, b"")
     directory.mkdir(parents=True, exist_ok=True)
     for name, content in files.items():
@@ -48,7 +48,7 @@ def write_files(directory):
         os.utime(directory / name, (LAST_MODIFIED, LAST_MODIFIED))
 
 
-def _photo(chance, width):
+def photo(chance, width):
     """Returns a square PNG image of gray noise. Like a real photo, it cannot be compressed further."""
     rows = b"".join(b"\0" + chance.randbytes(width) for _ in range(width))
     chunks = [b"IHDR" + struct.pack(">IIB4x", width, width, 8), b"IDAT" + zlib.compress(rows, 0), b"IEND"]

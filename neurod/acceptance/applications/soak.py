@@ -12,7 +12,7 @@ import threading
 import time
 from collections import Counter
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -31,10 +31,17 @@ from day.sites import DjangoMagazine
 from day.visitor import Visitor
 from launcher import Node, form_cluster
 from node import ORIGIN_PORT
-from system import BUILD, REPOSITORY, Failure, eventually, expect, expect_clean_logs, run
+from soak_images import ImageSite
+from soak_listener import MovingSite
+from system import BUILD, REPOSITORY, Failure, eventually, expect, expect_clean_logs, install_debian_packages, run
 
 VIOLATIONS = FAILED, LEAKED, PURGED = "failed responses", "leaked responses", "purged responses"
-PAGE_HITS, AUTOMATIC_PURGES = "pages from the cache", "edits purged automatically"
+PAGE_HITS, AUTOMATIC_PURGES, REFRESHES = "pages from the cache", "edits purged automatically", "refreshes"
+# A run without any of these has not tested what it is meant to test.
+REQUIRED = [
+    "purges confirmed", "purges pending", "scrapers refused", "views during the flood", "converted images",
+    "listener changes"]
+REFRESH_SERIES = re.compile(r'^neurocache_origin_received_total\{origin="[^"]*:(\d+)",purpose="refresh"} (\d+)$', re.M)
 DAY_SECONDS = 420
 EDIT_PAUSE_SECONDS = 60
 # G1 resizes a small heap in steps of tens of megabytes, so only the live heap can show a slow leak.
@@ -59,6 +66,7 @@ MAX_FLOODED_PAGES = 2 * len(flood.ADDRESSES) * flood.MAX_REQUESTS
 
 
 def prepare(kinds):
+    install_debian_packages(["libvips-tools"])
     for kind in kinds:
         kind.install()
     if BUILD == REPOSITORY and os.environ.get("NEURO_BUILD") != "never":
@@ -84,13 +92,16 @@ def check(kinds, minutes, logs):
     expect_clean_logs(*logs.glob("n?.log"))
     expect(not any(soak.counts[name] for name in VIOLATIONS), f"some responses were wrong; see the logs in {logs}")
     expect(soak.flooded.peak_pages <= MAX_FLOODED_PAGES, "the nodes let too many scrapers through at once")
-    for name in ("purges confirmed", "purges pending", "scrapers refused", "views during the flood"):
+    for name in REQUIRED:
         expect(soak.counts[name], f"the run is inconclusive, because it had no {name}")
     for site in soak.sites:
         for name in (PAGE_HITS, AUTOMATIC_PURGES):
             expect(soak.counts[f"{name} on {site.host}"], f"{site.host} had no {name}")
-        is_refreshed = any(origin.endswith(f":{site.application.port}") for origin in soak.refreshed)
-        expect(is_refreshed or site.application.key not in WARM_SITES, f"no refresh was sent to {site.host}")
+        # Each edit expires warm pages, so a few refreshes at the start of a long run are not enough.
+        refreshes = soak.counts[f"{REFRESHES} on {site.host}"]
+        expect(
+            refreshes >= site.edition or site.application.key not in WARM_SITES,
+            f"{site.host} got only {refreshes} refreshes after {site.edition} edits")
     displaced = sum(server.evicted + server.rejected for server in soak.servers)
     expect(
         displaced >= MIN_DISPLACED and all(server.evicted for server in soak.servers),
@@ -113,27 +124,64 @@ class Server(Node):
         self.soak = soak
         self.id = number
         self.is_healthy = False
-        self.is_killed = False
+        # When the node recovered from its latest kill, and from any outage. These times are infinite until it has.
+        self.killed_until = self.down_until = -math.inf
         self.evicted = self.rejected = 0
 
+    def kill(self):
+        self.killed_until = self.down_until = math.inf
+        super().kill()
+
+    def stop(self):
+        self.down_until = math.inf
+        return super().stop()
+
     def await_health(self):
-        self.wait_until(self.check_health)
-        self.is_killed = False
+        self.wait_until(self._answers_as_healthy)
+        self.is_healthy = True
+        self.down_until = time.monotonic()
+        self.killed_until = min(self.killed_until, self.down_until)
+
+    def was_killed_since(self, start):
+        return self.killed_until >= start
+
+    def was_down_since(self, start):
+        return self.down_until >= start
+
+    @contextmanager
+    def counting_failures(self, clients):
+        """Counts a failed connection of clients that also try a node that is down. At any other time, it is a fault."""
+        start = time.monotonic()
+        try:
+            yield
+        except NETWORK_ERRORS as error:
+            if self.was_down_since(start):
+                self.soak.count(f"failed connections of {clients} to a node that was down")
+            else:
+                self.soak.add_fault(FAILED, f"a connection of the {clients} to n{self.id}: {error!r}", error)
+            raise
 
     def expect_running(self):
         expect(self.process.poll() is None, f"n{self.id} exited with {self.process.returncode}")
 
     def check_health(self):
+        """Checks the node as a load balancer would."""
         try:
-            self.is_healthy = self.request("GET", "/health")[0] == 200
+            with self.counting_failures("health checks"):
+                self.is_healthy = self.request("GET", "/health")[0] == 200
         except NETWORK_ERRORS:
             self.is_healthy = False
-        return self.is_healthy
+
+    def _answers_as_healthy(self):
+        return self.is_ready() and self.request("GET", "/health")[0] == 200
 
     def collect_metrics(self):
         """Records the work of this process. Call this once before it ends."""
         metrics = self.metrics()
-        self.soak.refreshed |= {origin for origin, seconds in metrics["predict"]["spent_seconds"].items() if seconds}
+        # The warmer's own figures would also count the refreshes that never reached the origin.
+        refreshes = dict(REFRESH_SERIES.findall(self.request("GET", "/metrics")[1]))
+        for site in self.soak.sites:
+            self.soak.count(f"{REFRESHES} on {site.host}", number=int(refreshes.get(str(site.application.port), 0)))
         self.evicted += metrics["storage"]["evictions"]
         self.rejected += metrics["cache"]["not_admitted"]
 
@@ -169,11 +217,12 @@ class BalancedVisitor(Visitor):
         return closing(http.client.HTTPConnection(self.route.server.address, PORT, timeout=120))
 
     def fetch(self, method, url, body, headers):
+        start = time.monotonic()
         server = self.route.server = self.soak.choose_server()
         try:
             response = super().fetch(method, url, body, headers)
         except NETWORK_ERRORS as error:
-            expect(server.is_killed, f"{method} {urljoin(self.site, url)} on n{server.id}: {error!r}")
+            expect(server.was_killed_since(start), f"{method} {urljoin(self.site, url)} on n{server.id}: {error!r}")
             self.soak.count("requests repeated because their node was killed")
             self.route.server = self.soak.choose_server(other_than=server)
             response = super().fetch(method, url, body, headers)
@@ -237,7 +286,7 @@ class Site:
                 return
 
     def _visitor(self, person):
-        return BalancedVisitor(self.soak, self.application, person)
+        return self.soak.new_visitor(self.application, person)
 
     def _visit(self, click):
         visitor, oldest = self.visitors[click.person], dict(self.oldest)
@@ -249,7 +298,7 @@ class Site:
             node, edition = visitor.route.server.id, edition_of(view.page)
             if edition < oldest[node]:
                 problem = f"{view.page} from n{node} has edition {edition}, not {oldest[node]}"
-                self.soak.add_fault(PURGED, problem, view.page)
+                self.soak.add_purged(problem, view.page)
 
     def edit(self):
         """Alternates between edits that the nodes purge automatically and edits that need an explicit purge."""
@@ -262,24 +311,8 @@ class Site:
                 self.soak.count(f"{AUTOMATIC_PURGES} on {self.host}")
                 pending = set()
             else:
-                pending = eventually(self._purge, seconds=60)
-                self.soak.count("purges pending" if pending else "purges confirmed")
+                pending = self.soak.purge([self.application.url + page for page in self.application.edited_pages])
             self.oldest.update(dict.fromkeys(self.oldest.keys() - pending, self.edition))
-
-    def _purge(self):
-        """Purges the edited pages, and returns the IDs of the nodes that may still serve them."""
-        keys = [self.application.url + page for page in self.application.edited_pages]
-        server = self.soak.choose_server()
-        try:
-            status, body = server.request("POST", "/purge", {"keys": keys})
-        except NETWORK_ERRORS as error:
-            status, body = None, repr(error)
-        if status in (200, 202):
-            return {entry["node"] for entry in json.loads(body).get("pending", [])}
-        problem = f"a purge on n{server.id} got {status}: {body}"
-        is_expected = status == 503 or server.is_killed
-        self.soak.count("purges repeated after a 503 or a kill" if is_expected else FAILED, problem)
-        raise Failure(problem)
 
 
 class SlowPages(BaseHTTPRequestHandler):
@@ -308,12 +341,9 @@ class FloodedSite:
         self.settings = {
             "hosts": self.HOST, "origin": f"http://127.0.0.1:{port}", "http": "serve",
             "max-requests": flood.MAX_REQUESTS}
-        origin = soak.enter_context(ThreadingHTTPServer(("127.0.0.1", port), SlowPages))
         self.pages = self.peak_pages = 0
-        origin.render = self._render
-        origin.socket.listen(128)
-        threading.Thread(target=origin.serve_forever, daemon=True).start()
-        soak.callback(origin.shutdown)
+        self.waiting_scrapers = set()
+        soak.serve(port, SlowPages).render = self._render
 
     def _render(self):
         with self.soak.lock:
@@ -324,28 +354,42 @@ class FloodedSite:
             self.pages -= 1
 
     def send(self, node, source, method, path, headers):
+        """Sends a scraper's request, whether or not the node with that address is healthy, and counts the result."""
+        server = next(server for server in self.soak.servers if server.address == node)
+        self.waiting_scrapers.add(path)
+        try:
+            with server.counting_failures("scrapers"):
+                status = self._request(node, source, method, path, headers)
+            name = {200: "scrapers served", 503: "scrapers refused"}.get(status, FAILED)
+            self.soak.count(name, f"a scraper got status {status}" if name == FAILED else None)
+            return status
+        finally:
+            self.waiting_scrapers.remove(path)
+
+    def _request(self, node, source, method, path, headers):
         """Sends a request from the address `source` to the address `node`, and returns the status."""
-        with closing(http.client.HTTPConnection(node, PORT, timeout=30, source_address=(source, 0))) as connection:
+        # A request may wait in the node's queue for 30 seconds.
+        with closing(http.client.HTTPConnection(node, PORT, timeout=60, source_address=(source, 0))) as connection:
             connection.request(method, path, headers=headers | {"Host": f"{self.HOST}:{PORT}"})
             response = connection.getresponse()
             response.read()
             return response.status
 
     def scrape(self):
-        with flood.Flood(self, "none") as scrapers:
+        with flood.Flood(self, "none"):
             self.soak.stopped.wait()
-        for _, status in list(scrapers.results):
-            name = {200: "scrapers served", 503: "scrapers refused"}.get(status, FAILED)
-            self.soak.count(name, f"a scraper got status {status}" if name == FAILED else None)
+        eventually(lambda: expect(not self.waiting_scrapers, "a scraper is still waiting"), seconds=90)
 
     def visit(self):
         """Loads the style sheet before each page, because a node that has restarted does not know the visitor."""
-        server = self.soak.choose_server()
+        start, server = time.monotonic(), self.soak.choose_server()
+        get = partial(self._request, server.address, self.VISITOR, "GET")
         try:
-            self.send(server.address, self.VISITOR, "GET", "/site.css", NAVIGATION_HEADERS | {"Accept": "text/css"})
-            status = self.send(server.address, self.VISITOR, "GET", "/page", NAVIGATION_HEADERS)
+            get("/site.css", NAVIGATION_HEADERS | {"Accept": "text/css"})
+            status = get("/page", NAVIGATION_HEADERS)
         except NETWORK_ERRORS as error:
-            expect(server.is_killed, f"a view during the flood on n{server.id}: {error!r}")
+            expect(server.was_killed_since(start), f"a view during the flood on n{server.id}: {error!r}")
+            self.soak.count("views during the flood that failed because their node was killed")
             return
         expect(status == 200, f"a view during the flood got status {status} from n{server.id}")
         self.soak.count("views during the flood")
@@ -361,8 +405,6 @@ class Soak(ExitStack):
         self.home = self.new_directory()
         self.counts = Counter(dict.fromkeys(["responses", "hits", *VIOLATIONS], 0))
         self.memory, self.live_heap = [], []
-        # The origins to which any node has sent a refresh.
-        self.refreshed = set()
         self.lock = threading.Lock()
         self.stopped = threading.Event()
 
@@ -370,12 +412,13 @@ class Soak(ExitStack):
         self.release = self._unpack_archive() if BUILD == REPOSITORY else BUILD
         self.servers = [self.enter_context(Server(self, number)) for number in (1, 2, 3)]
         self.sites = [Site(self, kind, port) for port, kind in enumerate(kinds, ORIGIN_PORT)]
-        self.flooded = FloodedSite(self, ORIGIN_PORT + len(self.sites))
-        sites = [site.settings for site in [*self.sites, self.flooded]]
-        listen = [{"http": f"${{ADDRESS}}:{PORT}"}]
+        ports = itertools.count(ORIGIN_PORT + len(self.sites))
+        self.flooded = FloodedSite(self, next(ports))
+        self.images = ImageSite(self, next(ports))
+        self.moving = MovingSite(self, next(ports), FloodedSite.HOST)
         form_cluster(self.servers)
         for server in self.servers:
-            server.write("origins.yaml", {"sites": sites, "listen": listen})
+            self.configure(server)
             # The nodes have to stop before the applications, which were added to this context after them.
             self.push(server)
             server.spawn()
@@ -383,6 +426,18 @@ class Soak(ExitStack):
             server.await_health()
         for site in self.sites:
             site.sign_in()
+
+    def configure(self, server):
+        sites = [site.settings for site in [*self.sites, self.flooded, self.images]] + [self.moving.settings(server)]
+        server.write("origins.yaml", {"sites": sites, "listen": [{"http": f"${{ADDRESS}}:{PORT}"}]})
+
+    def serve(self, port, handler):
+        """Runs an origin until the test ends, and returns its server."""
+        origin = self.enter_context(ThreadingHTTPServer(("127.0.0.1", port), handler))
+        origin.socket.listen(128)
+        threading.Thread(target=origin.serve_forever, daemon=True).start()
+        self.callback(origin.shutdown)
+        return origin
 
     def _unpack_archive(self):
         archives = list(REPOSITORY.glob("target/packages/*.tar.gz"))
@@ -395,8 +450,11 @@ class Soak(ExitStack):
         print(f"== sending traffic for {self.seconds} s")
         tasks = [partial(self._repeat, server.check_health, 1) for server in self.servers]
         tasks += [self._watch_memory, self.flooded.scrape, partial(self._repeat, self.flooded.visit, 2)]
+        pause = min(EDIT_PAUSE_SECONDS, self.seconds / 10)
+        tasks += [partial(self._repeat, self.images.visit, 1), partial(self._repeat, self.images.replace, pause)]
+        tasks.append(partial(self._repeat, self.moving.move, pause / 2))
         for site in self.sites:
-            tasks += [site.browse, partial(self._repeat, site.edit, min(EDIT_PAUSE_SECONDS, self.seconds / 10))]
+            tasks += [site.browse, partial(self._repeat, site.edit, pause)]
         with ThreadPoolExecutor(len(tasks)) as threads:
             running = [threads.submit(task) for task in tasks]
             try:
@@ -412,10 +470,32 @@ class Soak(ExitStack):
         expect(healthy, "no node is healthy")
         return random.choice(healthy)
 
-    def count(self, name, detail=None):
+    def new_visitor(self, site, person):
+        return BalancedVisitor(self, site, person)
+
+    def purge(self, keys):
+        """Purges the URLs, and returns the IDs of the nodes that may still serve them."""
+        pending = eventually(partial(self._try_purge, keys), seconds=60)
+        self.count("purges pending" if pending else "purges confirmed")
+        return pending
+
+    def _try_purge(self, keys):
+        start, server = time.monotonic(), self.choose_server()
+        try:
+            status, body = server.request("POST", "/purge", {"keys": keys})
+        except NETWORK_ERRORS as error:
+            status, body = None, repr(error)
+        if status in (200, 202):
+            return {entry["node"] for entry in json.loads(body).get("pending", [])}
+        problem = f"a purge on n{server.id} got {status}: {body}"
+        is_expected = status == 503 or server.was_killed_since(start)
+        self.count("purges repeated after a 503 or a kill" if is_expected else FAILED, problem)
+        raise Failure(problem)
+
+    def count(self, name, detail=None, number=1):
         """Counts an event, and prints the details of the first 50 events of each kind."""
         with self.lock:
-            self.counts[name] += 1
+            self.counts[name] += number
             if detail and self.counts[name] <= 50:
                 print(f"{time.strftime('%T', time.gmtime())} {name}: {detail}")
 
@@ -423,6 +503,9 @@ class Soak(ExitStack):
         """Counts a violation, and keeps the response or the exception that shows it."""
         self.count(name, detail)
         faults.keep(self.logs, f"{name}: {detail}", cause)
+
+    def add_purged(self, detail, response):
+        self.add_fault(PURGED, detail, response)
 
     def attempt(self, action, *arguments):
         try:
@@ -445,7 +528,6 @@ class Soak(ExitStack):
             self.count("kills", f"n{victim.id}, {'the leader' if is_leader else 'a follower'}")
             victim.expect_running()
             victim.collect_metrics()
-            victim.is_killed = True
             victim.kill()
             # The node misses this purge, and has to catch up with it.
             self.attempt(random.choice(self.sites).edit)
