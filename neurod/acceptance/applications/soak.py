@@ -255,7 +255,7 @@ class Site:
         self.host = f"{kind.key}.localhost"
         self.settings = {"hosts": self.host, "origin": f"http://127.0.0.1:{port}", "http": "serve"}
         # Only crawlers request the old photos. Without a lifetime, those would not be stored, and no cache would fill.
-        self.settings["routes"] = [{"path": f"{kind.media_url}/archive-*.png", "default-ttl": "1h"}]
+        self.settings["routes"] = [{"path": f"{kind.media_url}/archive-*.png", "ttl": "1h"}]
         self.settings |= SETTINGS.get(kind.key, {})
         length = min(DAY_SECONDS, soak.seconds)
         self.days = [traffic.plan(kind, length, day) for day in range(math.ceil(soak.seconds / length))]
