@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. README.md next to this file says what to do when one fires.
+# Alert rules for Prometheus. The section "Alerts" of docs/guides/dashboard.md says what to do when one fires.
 groups:
   - name: neurocache
     rules:

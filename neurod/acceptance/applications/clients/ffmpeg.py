@@ -74,7 +74,7 @@ sites:
 
 def link(key, folder, file, seconds):
     recipe = {}
-    exec(example("links.md", "def folder_link"), recipe)
+    exec(example("recipes.md", "def folder_link"), recipe)
     return recipe["folder_link"](key, f"{HOST}/{folder}", file, seconds)
 
 

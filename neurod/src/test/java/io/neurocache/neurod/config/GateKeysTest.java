@@ -700,7 +700,7 @@ final class GateKeysTest {
     @Tag("long")
     void documentedCommandSignsALink(String file) throws Exception {
         String command =
-                Files.readAllLines(Path.of("../docs/guides/links.md")).stream()
+                Files.readAllLines(Path.of("../docs/guides/recipes.md")).stream()
                         .filter(line -> line.contains("openssl dgst") && line.contains(file))
                         .findFirst()
                         .orElseThrow();

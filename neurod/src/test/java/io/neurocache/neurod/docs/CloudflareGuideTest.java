@@ -21,7 +21,7 @@ class CloudflareGuideTest {
     private static final String VISITOR = "203.0.113.5";
     private static final List<String> PAGES =
             List.of(
-                    "docs/guides/cloudflare.md",
+                    "docs/guides/migrating.md",
                     "docs/reference/proxies.md",
                     "docs/reference/migration.md");
 
