@@ -98,6 +98,32 @@ purge() {
   expect "every node serves the new edition" '^edition 2' 3
 }
 
+delta() {
+  local site=https://127.0.0.1:$port script hash whole request
+  local browser="curl --cacert $state/data-1/tls/ca.pem -o /dev/null -w '%{size_download} bytes'"
+  step "After a deployment, a returning browser downloads only what has changed in a script."
+  # The page names the script and its SHA-256 hash, each in quotes.
+  IFS='"' read -r _ script _ hash _ <<<"$(curl "$origin/application.html")"
+  # A node stores a peer's file on the second request.
+  eval "$browser $site$script" >/dev/null || failed "the first release did not load"
+  run "$browser -H 'Accept-Encoding: br, gzip' $site$script"
+  whole=${output% bytes}
+  run "curl $origin/deploy"
+  IFS='"' read -r _ script _ <<<"$(curl "$origin/application.html")"
+  note "Like Chrome and Edge, the next request names the old script by its hash."
+  request="$browser -D - -H 'Accept-Encoding: br, gzip, dcb' -H 'Sec-Fetch-Site: same-origin'"
+  request="$request -H 'Available-Dictionary: :${hash#sha256-}:' $site$script"
+  # A busy node sends the whole file if the delta is not ready in time.
+  within "$stop_deadline_seconds" prints "$request" ': dcb' || true
+  run "$request"
+  expect "the new script arrived as a delta" '^content-encoding: dcb$'
+  if [[ $whole =~ ^[0-9]+$ && $output =~ ([0-9]+)\ bytes$ ]] && [ $((BASH_REMATCH[1] * 10)) -lt "$whole" ]; then
+    note "${green}ok:$plain it took ${BASH_REMATCH[1]} bytes instead of about $whole"
+  else
+    failed "the download was not below a tenth of the compressed script"
+  fi
+}
+
 outage() {
   step "The origin goes down, but visitors still get the cached pages, even those that have expired."
   run "./playground.sh kill origin"
@@ -166,6 +192,7 @@ story() {
   http3
   one_fetch
   purge
+  delta
   wait "$expiry"
   outage
   failover
@@ -224,7 +251,7 @@ note() { say "   $1"; }
 print_output() {
   awk '/^HTTP\// { in_head = 1 }
        !NF { in_head = 0; next }
-       !in_head || tolower($0) ~ /^(http\/|cache-status:)/ { print "     " $0 }' <<<"$output"
+       !in_head || tolower($0) ~ /^(http\/|cache-status:|content-encoding:)/ { print "     " $0 }' <<<"$output"
 }
 
 # Prints a command line, runs exactly that line, and leaves its output in $output.
@@ -318,6 +345,9 @@ as_admin() { say "Authorization: Bearer $(cat "$state/data-1/token")" | curl -f 
 
 # responds URL REGEX: succeeds if the response matches the regular expression.
 responds() { [[ $(curl -f "$1" 2>/dev/null) =~ $2 ]]; }
+
+# prints COMMAND_LINE TEXT: succeeds if the command's output contains the text.
+prints() { [[ $(eval "$1" 2>/dev/null) == *"$2"* ]]; }
 
 all_nodes_see_each_other() {
   local node

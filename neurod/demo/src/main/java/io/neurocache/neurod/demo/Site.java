@@ -38,6 +38,7 @@ final class Site {
     private final AtomicLong edition = new AtomicLong(1);
     private final AtomicLong sales = new AtomicLong();
     private final Blog blog = new Blog();
+    private final Application application = new Application();
 
     Site(RequestCounts counts) throws IOException {
         this.counts = counts;
@@ -85,7 +86,9 @@ final class Site {
     }
 
     private DemoResponse get(String path, HttpExchange exchange) throws InterruptedException {
-        Page page = pages.get(path.equals("/") ? "/index.html" : path);
+        Page page =
+                pages.getOrDefault(
+                        path.equals("/") ? "/index.html" : path, application.scriptAt(path));
         if (page != null) {
             return page.reply(exchange);
         }
@@ -102,6 +105,8 @@ final class Site {
             case "/slow" -> slow(exchange, number(query, "ms", 1_000, 0, MAX_SLOW_MILLIS));
             case ARCHIVE -> archived(number(query, "id", 0, 0, Integer.MAX_VALUE)).reply(exchange);
             case Blog.SITEMAP -> blog.sitemap();
+            case Application.PAGE -> application.page();
+            case Application.DEPLOY -> application.deploy();
             case "/news" -> news(exchange);
             case "/publish" -> publish();
             case "/sales" -> salesFigure();

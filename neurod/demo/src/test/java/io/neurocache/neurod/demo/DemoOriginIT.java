@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.testing.TestTimeouts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.Set;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +66,27 @@ final class DemoOriginIT {
         assertEquals(304, get(path, "If-Modified-Since", Page.LAST_MODIFIED_TEXT).statusCode());
         assertEquals(200, get(path, "If-None-Match", "\"another\"").statusCode());
         assertEquals(200, get(path, "If-Modified-Since", "yesterday").statusCode());
+    }
+
+    @Test
+    void aDeploymentRenamesTheScriptAndChangesOneOfItsLines() throws Exception {
+        HttpResponse<byte[]> before = scriptOfTheApplication();
+
+        get(Application.DEPLOY);
+
+        HttpResponse<byte[]> after = scriptOfTheApplication();
+        assertThat(after.uri()).isNotEqualTo(before.uri());
+        Set<String> oldLines = Set.copyOf(text(before).lines().toList());
+        assertThat(text(after).lines().filter(line -> !oldLines.contains(line))).hasSize(1);
+    }
+
+    /** Fetches the script that the page names, and checks its hash as a browser would. */
+    private HttpResponse<byte[]> scriptOfTheApplication() throws Exception {
+        String page = text(get(Application.PAGE));
+        HttpResponse<byte[]> script = get(page.split("\"", -1)[1]);
+        assertThat(page)
+                .contains("sha256-" + Base64.getEncoder().encodeToString(Sha256.of(script.body())));
+        return script;
     }
 
     @Test
