@@ -118,7 +118,7 @@ delta() {
   run "$request"
   expect "the new script arrived as a delta" '^content-encoding: dcb$'
   if [[ $whole =~ ^[0-9]+$ && $output =~ ([0-9]+)\ bytes$ ]] && [ $((BASH_REMATCH[1] * 10)) -lt "$whole" ]; then
-    note "${green}ok:$plain it took ${BASH_REMATCH[1]} bytes instead of about $whole"
+    note "${green}ok:$plain it took ${BASH_REMATCH[1]} bytes, where the first release took $whole"
   else
     failed "the download was not below a tenth of the compressed script"
   fi
