@@ -391,7 +391,7 @@ final class FormatsIT {
 
     @Test
     void theReferenceListsEveryFormatWithItsNumber() throws IOException {
-        String page = Files.readString(PROJECT.resolve("docs/reference/formats.md"));
+        String page = Files.readString(PROJECT.resolve("docs/reference/stability.md"));
         Set<String> listed = new TreeSet<>();
         Pattern.compile("\\| (\\d+) \\| `(\\w+)` \\|")
                 .matcher(page)

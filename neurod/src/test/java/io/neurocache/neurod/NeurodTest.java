@@ -233,27 +233,6 @@ final class NeurodTest {
         assertThat(manual()).as(variable).contains("`" + variable + "`");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void theManualDescribesEveryLimitWithItsRange(Limit limit) throws Exception {
-        String range = shown(limit, limit.min()) + " to " + shown(limit, limit.max());
-        String row = "| `" + limit.key() + "` |";
-
-        assertTrue(
-                manual().lines()
-                        .map(line -> line.replaceAll("(?<=\\d) (?=\\d)", ""))
-                        .anyMatch(line -> line.startsWith(row) && line.contains(range + " | ")),
-                row + " " + range);
-    }
-
-    private static String shown(Limit limit, long value) {
-        return switch (limit.unit()) {
-            case BYTES -> Units.formatSize(value);
-            case MILLIS -> Units.formatDuration(Duration.ofMillis(value));
-            case COUNT -> Long.toString(value);
-        };
-    }
-
     private static String manual() throws Exception {
         return Files.readString(Path.of("../docs/reference/neurod.md"));
     }

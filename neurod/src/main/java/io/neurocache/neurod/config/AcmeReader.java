@@ -27,10 +27,35 @@ import org.jspecify.annotations.Nullable;
  * of settings.
  */
 final class AcmeReader {
+    /// The top-level `acme` is the email address with which the cluster [obtains
+    /// certificates](access.md#automatic-certificates) for the sites that have no `cert`. It can
+    /// also be a mapping with the following keys, and with `dns-hook` or `rfc2136` for wildcard
+    /// names.
+    ///
+    /// | key | meaning |
+    /// |---|---|
+    /// | `email` | Your address. By providing it, you accept the certificate authority's terms of service. |
+    /// | `directory` | The URL of an ACME directory other than Let's Encrypt's. |
+    /// | `ca` | A PEM file with the CAs to trust instead of the JDK's. |
+    /// | `eab` | An external account binding, as `{ key-id: …, hmac: … }`. |
     private static final String KEY = "acme";
+
+    /// `dns-hook` is a program that manages the TXT records for the DNS-01 challenge. The leader
+    /// runs it for up to two minutes, with `present` or `cleanup`, the record's name and its value
+    /// as arguments.
+    private static final String DNS_HOOK = "dns-hook";
+
+    /// `rfc2136` is a DNS server that accepts signed updates over TCP, as `{ server:
+    /// ns1.example.com, key-name: acme, secret: … }`. The optional `algorithm` defaults to
+    /// `hmac-sha256`. If a CNAME delegates the challenge, set `alias` to its target.
+    private static final String RFC2136 = "rfc2136";
+
+    /// `dns-delay` is how long the leader waits for a record to reach all name servers.
+    private static final String DNS_DELAY = "dns-delay";
+
     private static final List<String> KEYS =
-            List.of("email", "directory", "ca", "eab", "dns-hook", "rfc2136", "dns-delay");
-    private static final Duration DEFAULT_DELAY = Duration.ofSeconds(30);
+            List.of("email", "directory", "ca", "eab", DNS_HOOK, RFC2136, DNS_DELAY);
+    private static final Duration DEFAULT_DNS_DELAY = Duration.ofSeconds(30);
 
     /**
      * The only directory from which a configuration applied through the API may run a DNS hook.
@@ -57,7 +82,7 @@ final class AcmeReader {
         acme.errors.files.startSite("the acme setting");
         Path authorities = acme.file("ca", Purpose.ACME, file -> file);
         Acme.Binding binding = binding(acme);
-        Duration delay = acme.string("dns-delay", Units.durations("0s", "30m"), DEFAULT_DELAY);
+        Duration delay = acme.string(DNS_DELAY, Units.durations("0s", "30m"), DEFAULT_DNS_DELAY);
         Acme.Dns dns = dns(acme);
         if (listeners.isEmpty()) {
             root.addAtKey(
@@ -103,15 +128,15 @@ final class AcmeReader {
     }
 
     private static Acme.@Nullable Dns dns(YamlMapping acme) {
-        acme.exclude("rfc2136", "dns-hook");
-        if (acme.has("dns-delay") && !acme.has("dns-hook") && !acme.has("rfc2136")) {
-            acme.addAtKey("dns-delay", "dns-delay requires dns-hook or rfc2136");
+        acme.exclude(RFC2136, DNS_HOOK);
+        if (acme.has(DNS_DELAY) && !acme.has(DNS_HOOK) && !acme.has(RFC2136)) {
+            acme.addAtKey(DNS_DELAY, "dns-delay requires dns-hook or rfc2136");
         }
         YamlMapping mapping =
                 acme.mapping(
-                        "rfc2136", List.of("server", "key-name", "algorithm", "secret", "alias"));
+                        RFC2136, List.of("server", "key-name", "algorithm", "secret", "alias"));
         if (mapping == null) {
-            return acme.string("dns-hook", text -> hook(acme, text));
+            return acme.string(DNS_HOOK, text -> hook(acme, text));
         }
         mapping.require("server", "key-name", "secret");
         HostPort server =
@@ -135,8 +160,8 @@ final class AcmeReader {
                 "the cluster's shared configuration can only use a program in " + HOOKS);
         acme.errors.files.read(
                 new NamedFile(Purpose.ACME, command),
-                "dns-hook",
-                acme.position("dns-hook"),
+                DNS_HOOK,
+                acme.position(DNS_HOOK),
                 AcmeReader::executable);
         return new Acme.Hook(command);
     }

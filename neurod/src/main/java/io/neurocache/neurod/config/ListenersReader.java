@@ -18,6 +18,19 @@ import org.yaml.snakeyaml.nodes.Node;
  * served. The top-level key is the default for the sites that have none of their own.
  */
 final class ListenersReader {
+    /// `listen` lists the [ports](neurod.md#ports) on which a site is served, such as `[{ http:
+    /// 8088 }, { https: "10.0.0.5:8443" }]`. At the top level, it applies to the sites without
+    /// their own, and an empty list moves them to the `--edge-listen` address. By default, sites
+    /// use ports 80 and 443.
+    ///
+    /// | key | meaning |
+    /// |---|---|
+    /// | `http`, `https` | The port or `HOST:PORT` to listen on. |
+    /// | `public-port` | The port that visitors connect to, if a proxy or NAT maps it. |
+    /// | `http3` | If `off`, the listener opens no UDP port. |
+    /// | `proxy-protocol` | The addresses or ranges of TCP proxies. Every connection must come from one, with a PROXY header of version 1 or 2, and HTTP/3 is disabled. |
+    ///
+    /// To serve HTTP/3 on a machine's secondary IP address, bind a listener to that address.
     static final String KEY = "listen";
 
     /** The number of listeners is limited because a purge by URL names the page on every port. */

@@ -37,16 +37,45 @@ import org.yaml.snakeyaml.nodes.Tag;
  * the whole cluster shares.
  */
 public final class OriginsFile {
+    /// `sites` maps each host name to an origin, or to a mapping of settings. If a site has several
+    /// names, write `sites` as a list, and give each entry its `hosts`.
+    private static final String SITES = "sites";
+
+    /// The top-level `origins` lists routes without a site. They apply only at the `--edge-listen`
+    /// address, to hosts that have no site and to keys under `/cache/`.
+    ///
+    /// | key | meaning |
+    /// |---|---|
+    /// | `pattern` | The route's [pattern](#patterns), in place of `path`. A `preset` requires `**`. |
+    ///
+    /// If such a route has a `host`, the origin also serves `/admin`, `/ui` and `/health` there,
+    /// and you cannot have a default site. A file may consist of just the list, or of one route
+    /// such as `{ pattern: "*.js", origin: "https://backend.example" }`.
+    private static final String ORIGINS = "origins";
+
+    /// The top-level `trusted-proxies` lists the addresses or ranges of the [proxies in front of
+    /// the node](proxies.md), whose `X-Forwarded-For` and `X-Forwarded-Proto` headers give each
+    /// visitor's address and scheme. Without it, access rules see the proxy's address.
+    private static final String TRUSTED_PROXIES = "trusted-proxies";
+
+    /// The top-level `notify` is a webhook URL that is [notified](events.md#notifications) when an
+    /// incident starts or ends.
+    private static final String NOTIFY = "notify";
+
+    /// With the top-level `private-uploads: on`, reading an object under `/cache/` requires a
+    /// token, even on loopback, and the response forbids caching. By default, anyone may read it.
+    private static final String PRIVATE_UPLOADS = "private-uploads";
+
     private static final List<String> FILE_KEYS =
             List.of(
-                    "sites",
+                    SITES,
                     SiteDefaults.KEY,
                     "listen",
-                    "origins",
-                    "trusted-proxies",
+                    ORIGINS,
+                    TRUSTED_PROXIES,
                     "acme",
-                    "notify",
-                    "private-uploads");
+                    NOTIFY,
+                    PRIVATE_UPLOADS);
 
     /**
      * A placeholder path for the cluster's shared configuration when it is parsed from a string.
@@ -108,7 +137,7 @@ public final class OriginsFile {
         if (mapping == null) {
             return Origins.NONE;
         }
-        if (Stream.of("sites", "origins", "private-uploads").noneMatch(mapping::has)) {
+        if (Stream.of(SITES, ORIGINS, PRIVATE_UPLOADS).noneMatch(mapping::has)) {
             mapping.addAtStart("missing key \"sites\"");
         }
         List<Listener> defaultListeners = ListenersReader.read(mapping);
@@ -124,7 +153,7 @@ public final class OriginsFile {
         List<String> keys = RuleReader.routeKeys("pattern", "exact", "preset");
         errors.files.startSite("the list \"origins\"");
         List<Rule> routes =
-                RuleReader.list(mapping, "origins", keys, each -> route(each, sites.reader));
+                RuleReader.list(mapping, ORIGINS, keys, each -> route(each, sites.reader));
         if (errors.count() == before && !routes.isEmpty()) {
             sites.defaults.complete(routes, routes.size(), mapping);
         }
@@ -143,8 +172,8 @@ public final class OriginsFile {
             checkSockets(routes, mapping, sharedFiles);
         }
         List<AddressRange> trustedProxies =
-                mapping.list("trusted-proxies", Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
-        Boolean isPrivate = mapping.string("private-uploads", Units::parseOnOrOff);
+                mapping.list(TRUSTED_PROXIES, Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
+        Boolean isPrivate = mapping.string(PRIVATE_UPLOADS, Units::parseOnOrOff);
         try {
             var table = new Routes(byHost, routes, trustedProxies);
             return new Origins(
@@ -153,7 +182,7 @@ public final class OriginsFile {
                     new HostMap<>(sites.certificates),
                     new HostMap<>(sites.clientAuthorities),
                     acme,
-                    mapping.string("notify", OriginsFile::webhook),
+                    mapping.string(NOTIFY, OriginsFile::webhook),
                     sites.recognizable,
                     errors.flaws(),
                     errors.files,
@@ -181,7 +210,7 @@ public final class OriginsFile {
     static boolean resembles(Node root) {
         return root instanceof SequenceNode list
                 ? list.getValue().stream().anyMatch(OriginsFile::resembles)
-                : Stream.of("sites", "origins", "pattern", "private-uploads")
+                : Stream.of(SITES, ORIGINS, "pattern", PRIVATE_UPLOADS)
                         .anyMatch(key -> YamlMapping.hasKey(root, key));
     }
 
@@ -192,7 +221,7 @@ public final class OriginsFile {
         }
         Mark start = root.getStartMark();
         Mark end = root.getEndMark();
-        Node key = new ScalarNode(Tag.STR, "origins", start, start, ScalarStyle.PLAIN);
+        Node key = new ScalarNode(Tag.STR, ORIGINS, start, start, ScalarStyle.PLAIN);
         Node routes =
                 root instanceof SequenceNode
                         ? root

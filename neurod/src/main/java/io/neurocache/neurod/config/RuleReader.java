@@ -26,6 +26,26 @@ import org.jspecify.annotations.Nullable;
 final class RuleReader {
     static final Glob EVERYTHING = Glob.of("**");
 
+    /// `routes` applies settings to the requests that meet all of a route's conditions:
+    ///
+    /// | key | meaning |
+    /// |---|---|
+    /// | `path` | The path matches this [pattern](#patterns), or one in a list of up to 64. |
+    /// | `host` | The request is for this host, on any port. |
+    /// | `method` | The request uses one of these methods. `GET` also matches `HEAD`. |
+    /// | `header`, `cookie`, `query` | The request has this header, cookie or parameter, written as `NAME` or `NAME=VALUE`. |
+    /// | `client` | The client has one of up to 1,000 IP addresses or ranges. |
+    ///
+    /// In values, and in the names of cookies and parameters, `*` matches any text. In GET and HEAD
+    /// requests, `cookie: "*"` ignores [known harmless cookies](sharing.md#credentials). Requests
+    /// that match a header, cookie, query or client condition are cached separately, unless the
+    /// route sets or lifts only access keys, `headers` or `name`.
+    private static final String ROUTES = "routes";
+
+    /// With `exact: on`, a route's [restrictions](#spellings) do not extend to the paths below its
+    /// pattern. By default, they do.
+    private static final String EXACT = "exact";
+
     static final List<String> CONDITION_KEYS =
             List.of("host", "method", "header", "cookie", "query", "client");
 
@@ -38,7 +58,7 @@ final class RuleReader {
                     .toList();
     private static final List<RouteKey<?>> DESTINATIONS =
             RouteKey.all().stream().filter(RouteKey::isDestination).toList();
-    private static final List<String> SITE_ROUTE_KEYS = routeKeys("path", "exact");
+    private static final List<String> SITE_ROUTE_KEYS = routeKeys("path", EXACT);
 
     private int rateLimitCount;
 
@@ -78,7 +98,7 @@ final class RuleReader {
 
     /** Reads the routes of a site or preset. */
     List<Rule> routes(YamlMapping site, Function<YamlMapping, Rule.Source> source) {
-        return list(site, "routes", SITE_ROUTE_KEYS, each -> siteRoute(each, source.apply(each)));
+        return list(site, ROUTES, SITE_ROUTE_KEYS, each -> siteRoute(each, source.apply(each)));
     }
 
     private List<Rule> siteRoute(YamlMapping mapping, Rule.Source source) {
@@ -97,8 +117,8 @@ final class RuleReader {
     List<Rule> route(YamlMapping mapping, String pathKey, Rule.Source source) {
         List<Glob> paths = mapping.list(pathKey, MAX_PATHS, Glob::of, NameKind.PATH);
         Conditions conditions = conditions(mapping);
-        boolean isExact = mapping.string("exact", Units::parseOnOrOff, false);
-        mapping.requireFor("exact", pathKey);
+        boolean isExact = mapping.string(EXACT, Units::parseOnOrOff, false);
+        mapping.requireFor(EXACT, pathKey);
         int before = mapping.errors.count();
         int earlierLimits = rateLimitCount;
         List<Rule> rules = new ArrayList<>();

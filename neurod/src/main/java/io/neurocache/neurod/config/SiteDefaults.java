@@ -22,6 +22,15 @@ import org.jspecify.annotations.Nullable;
  * except for those that refuse requests.
  */
 final class SiteDefaults {
+    /// The top-level `defaults` holds settings and routes for every site. A site's own value
+    /// replaces a default, but access settings and headers [add up](#how-rules-combine), so a site
+    /// needs `lift` to be exempt from one. A `rate-limit` counts the requests to all sites
+    /// together.
+    ///
+    /// The routes up to the last one that responds with an error come before each site's own
+    /// routes, and the rest come after them. `lift: respond` exempts from such an error. An
+    /// `origin` and its settings, a `redirect`, a `respond` and a `rewrite` can be defaults only
+    /// inside a route.
     static final String KEY = "defaults";
 
     /** These keys describe one origin or one site, so they would have no effect here. */

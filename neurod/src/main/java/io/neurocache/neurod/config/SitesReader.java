@@ -34,16 +34,47 @@ import org.jspecify.annotations.Nullable;
 final class SitesReader {
     private static final String WILDCARD = "*.";
 
+    /// `hosts` is a site's host name, or a list of names. The wildcard in `"*.example.com"` matches
+    /// one DNS label, and exact names take precedence.
+    ///
+    /// The *default site*, named `"*"`, serves every other host on its listeners, and caches each
+    /// host separately. Its origin must not trust the `Host` header, and it never obtains
+    /// certificates through ACME. It treats an HTTP/1.0 request without a host as one for
+    /// `localhost`. If it has an origin and no `client-ca`, its rules also apply under `/cache/`,
+    /// where a client without a token can read only uploads.
+    private static final String HOSTS = "hosts";
+
+    /// `preset` selects [ready-made rules](presets.md) for an application, or `none`. By default,
+    /// it is `auto`, so the node recognizes the application if it can. It never chooses `generic`
+    /// by itself.
+    private static final String PRESET = "preset";
+
+    /// `http` decides whether a site answers plain HTTP requests itself. By default, it redirects
+    /// them, even if the node has no HTTPS listener.
+    private static final String HTTP = "http";
+
+    /// `cert` is a [PEM file](access.md#certificate-files) with a site's certificate chain. Without
+    /// it or `acme`, the site gets a [development certificate](access.md#development-certificates),
+    /// which browsers do not trust.
+    private static final String CERT = "cert";
+
+    /// `key` is a PEM file with the private key, if that is not in the `cert` file.
+    private static final String KEY = "key";
+
+    /// `client-ca` is a PEM file with the CAs from which all of a site's clients must [present a
+    /// certificate](access.md#client-certificates).
+    private static final String CLIENT_CA = "client-ca";
+
     static final List<String> SITE_KEYS =
             RuleReader.keys(
-                    "hosts",
+                    HOSTS,
                     "share-hosts",
-                    "preset",
+                    PRESET,
                     "listen",
-                    "http",
-                    "cert",
-                    "key",
-                    "client-ca",
+                    HTTP,
+                    CERT,
+                    KEY,
+                    CLIENT_CA,
                     "observe",
                     "routes");
 
@@ -89,13 +120,13 @@ final class SitesReader {
                 "a site",
                 SITE_KEYS,
                 site -> {
-                    site.require("hosts");
+                    site.require(HOSTS);
                     // A site cannot refuse the requests for an unknown host, and a wildcard might
                     // serve them without its rules. A host's error therefore affects the whole
                     // file.
-                    List<String> hosts = site.strings("hosts", SitesReader::host);
+                    List<String> hosts = site.strings(HOSTS, SitesReader::host);
                     site.errors.startSite();
-                    add(site, "hosts", readSite(site, hosts, site.line("hosts")));
+                    add(site, HOSTS, readSite(site, hosts, site.line(HOSTS)));
                 });
     }
 
@@ -149,13 +180,13 @@ final class SitesReader {
     /** Completes a site whose own rule has been read, or returns null if it is invalid. */
     private @Nullable Site site(YamlMapping mapping, List<String> hosts, Rule own) {
         boolean servesHttp =
-                defaults.sourceOf("http", mapping).string("http", Values.oneOf(Http.class))
+                defaults.sourceOf(HTTP, mapping).string(HTTP, Values.oneOf(Http.class))
                         == Http.SERVE;
         List<Listener> listeners = ListenersReader.ofSite(mapping, defaultListeners);
         CertificateSource.Files files = certificate(mapping, hosts);
-        YamlMapping ofPreset = defaults.sourceOf("preset", mapping);
+        YamlMapping ofPreset = defaults.sourceOf(PRESET, mapping);
         Preset preset =
-                ofPreset.string("preset", Preset::parse, Optional.<Preset>empty()).orElse(null);
+                ofPreset.string(PRESET, Preset::parse, Optional.<Preset>empty()).orElse(null);
         boolean needsClientCertificate = readClientAuthority(mapping, hosts, servesHttp);
         List<Rule> routes =
                 reader.routes(mapping, route -> new Rule.Source(route.line(), "", false));
@@ -175,10 +206,10 @@ final class SitesReader {
         routes.addAll(
                 preset == null
                         ? List.of(rule)
-                        : PresetRules.around(preset, rule, ofPreset.line("preset")));
+                        : PresetRules.around(preset, rule, ofPreset.line(PRESET)));
         defaults.complete(routes, ownRoutes, mapping);
 
-        if (ofPreset.string("preset", Preset.AUTO::equalsIgnoreCase, true)) {
+        if (ofPreset.string(PRESET, Preset.AUTO::equalsIgnoreCase, true)) {
             recognizable.addAll(hosts);
         }
         return new Site(hosts, servesHttp, needsClientCertificate, routes, listeners);
@@ -186,18 +217,18 @@ final class SitesReader {
 
     /** Returns whether a site has a {@code client-ca} with which it can verify its clients. */
     private boolean readClientAuthority(YamlMapping site, List<String> hosts, boolean servesHttp) {
-        YamlMapping source = defaults.sourceOf("client-ca", site);
-        if (servesHttp && source.has("client-ca")) {
+        YamlMapping source = defaults.sourceOf(CLIENT_CA, site);
+        if (servesHttp && source.has(CLIENT_CA)) {
             site.addAtKey(
-                    "client-ca",
+                    CLIENT_CA,
                     "client-ca requires HTTPS for client certificates; remove \"http: serve\"");
         }
-        Path file = source.string("client-ca", source::path);
+        Path file = source.string(CLIENT_CA, source::path);
         if (file == null) {
             return false;
         }
         hosts.forEach(host -> clientAuthorities.put(host, file));
-        return source.file("client-ca", Purpose.CLIENT_AUTHORITIES, PemFiles::readAuthorities)
+        return source.file(CLIENT_CA, Purpose.CLIENT_AUTHORITIES, PemFiles::readAuthorities)
                 != null;
     }
 
@@ -243,14 +274,14 @@ final class SitesReader {
      * certificate covers all of the site's hosts.
      */
     private CertificateSource.@Nullable Files certificate(YamlMapping site, List<String> hosts) {
-        YamlMapping source = site.has("key") ? site : defaults.sourceOf("cert", site);
+        YamlMapping source = site.has(KEY) ? site : defaults.sourceOf(CERT, site);
         List<Path> pair = source.certificateFiles();
         if (pair.isEmpty()) {
             return null;
         }
         var files = new CertificateSource.Files(pair.getFirst(), pair.getLast());
         SiteFiles named = site.errors.files;
-        String position = source.position("cert");
+        String position = source.position(CERT);
         boolean isPermitted = true;
         for (String host : hosts) {
             var file = new NamedFile(Purpose.CERTIFICATE, pair, host);
@@ -262,7 +293,7 @@ final class SitesReader {
                     named.failToLoad(file, position, fault);
                 }
             } catch (IOException e) {
-                named.fail(file, "cert", position, StartException.reason(e));
+                named.fail(file, CERT, position, StartException.reason(e));
                 isPermitted = false;
             }
         }

@@ -68,26 +68,10 @@ class DocumentedFilesTest {
     }
 
     @Test
-    void theReferenceHasEveryKeyOfARoute() throws IOException {
+    void theReferenceHasEveryKeyOfARouteOrSite() throws IOException {
         assertThat(DocumentedKeys.of("origins.yaml").keySet())
-                .containsAll(RouteKey.all().stream().map(RouteKey::name).toList());
-    }
-
-    @Test
-    void everyCommonSettingHasADefaultAndAnExample() throws IOException {
-        List<String> sections =
-                Stream.of(DocumentedKeys.page("configuration.md").split("\n(?=##)", -1))
-                        .filter(section -> section.startsWith("### "))
-                        .toList();
-        assertThat(sections).hasSizeBetween(15, 25);
-        for (String section : sections) {
-            assertThat(section).contains("\n**By default,** ");
-            assertThat(DocumentedKeys.keysIn(section.lines().findFirst().orElseThrow()))
-                    .isNotEmpty()
-                    .allSatisfy(key ->
-                            assertThat(section)
-                                    .containsPattern("```yaml[^`]*\\s" + key + ":[^`]*```"));
-        }
+                .containsAll(RuleReader.routeKeys("path", "pattern", "exact"))
+                .containsAll(SitesReader.SITE_KEYS);
     }
 
     @Test

@@ -25,9 +25,7 @@ final class DocumentedKeys {
         if (file.equals("nodes.yaml")) {
             keys.read(page("neurod.md").split("\n## nodes.yaml\n", 2)[1].split("\n## ", 2)[0]);
         } else {
-            for (String name : List.of("configuration.md", "settings.md", "routes.md")) {
-                keys.read(page(name));
-            }
+            keys.read(page("settings.md"));
         }
         return keys.meanings;
     }
@@ -38,7 +36,7 @@ final class DocumentedKeys {
     }
 
     /** Returns the keys that a heading or a table cell names. */
-    static List<String> keysIn(String text) {
+    private static List<String> keysIn(String text) {
         return KEY.matcher(text).results().map(key -> key.group(1)).toList();
     }
 

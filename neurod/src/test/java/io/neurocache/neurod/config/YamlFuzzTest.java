@@ -52,9 +52,7 @@ final class YamlFuzzTest {
         List<Named<byte[]>> examples = new ArrayList<>();
         for (String page :
                 List.of(
-                        "docs/reference/configuration.md",
                         "docs/reference/settings.md",
-                        "docs/reference/routes.md",
                         "docs/reference/neurod.md",
                         "docs/guides/sites.md")) {
             for (List<String> lines :

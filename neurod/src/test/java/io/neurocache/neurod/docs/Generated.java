@@ -11,7 +11,7 @@ import tools.jackson.core.util.Separators;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** JSON files of the reference that tests generate from the code. */
+/** Files of the reference that tests generate from the code. */
 public final class Generated {
     private Generated() {}
 
@@ -22,7 +22,11 @@ public final class Generated {
                                 Separators.createDefaultInstance()
                                         .withObjectNameValueSpacing(Separators.Spacing.AFTER))
                         .withObjectIndenter(new DefaultIndenter("  ", "\n"));
-        String text = new ObjectMapper().writer().with(printer).writeValueAsString(content) + "\n";
+        assertText(name, new ObjectMapper().writer().with(printer).writeValueAsString(content) + "\n");
+    }
+
+    /** Works like {@link #assertFile} for a text. */
+    public static void assertText(String name, String text) throws IOException {
         Path file = Path.of("../docs/reference", name);
         if (Boolean.getBoolean("update")) {
             Files.writeString(file, text);

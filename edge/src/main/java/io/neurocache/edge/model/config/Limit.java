@@ -10,44 +10,36 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's configurable limits, each with its unit, default value and allowed range. Exceeding a
- * limit affects individual requests but never stops the daemon. The limits are documented in
- * docs/reference/neurod.md.
+ * limit affects individual requests but never stops the daemon. {@code SettingsReferenceTest}
+ * generates the table in docs/reference/neurod.md from these definitions and their comments.
  */
 public enum Limit {
+    /// Larger request headers, or more than 200 lines, get a 431.
     MAX_HEADER(Unit.BYTES, 32 << 10, 1 << 10, 1 << 20),
+    /// A longer request target gets a 414.
     MAX_URI(Unit.BYTES, 8 << 10, 256, 64 << 10),
-    /**
-     * The maximum size of an object that is stored in one piece. The effective limit is never more
-     * than a quarter of the cache space on a disk.
-     */
+    /// A larger PUT gets a 413, and a larger response is stored in slices or passed through. The
+    /// limit is at most a quarter of the smallest cache disk.
     MAX_BODY(Unit.BYTES, 256L << 20, 1 << 10, 64L << 30),
-    /** The maximum number of concurrent requests on one HTTP/2 or HTTP/3 connection. */
+    /// An HTTP/2 or HTTP/3 connection may have this many concurrent requests.
     MAX_STREAMS(Unit.COUNT, 100, 1, 10_000),
-    /**
-     * The maximum number of open TCP connections across all listeners, or 0 to allow as many as
-     * memory and the open file limit permit.
-     */
+    /// This limits the open TCP connections. With 0, memory and `ulimit -n` decide.
     MAX_CONNECTIONS(Unit.COUNT, 0, 0, 1_000_000),
+    /// An idle connection stays open this long.
     IDLE_TIMEOUT(Unit.MILLIS, 60_000, 1_000, 3_600_000),
-    /**
-     * The time for which a client may stop reading a cached response, a folder's file, audio or
-     * video.
-     */
+    /// A client may stop reading a cached response, a folder's file, audio or video for this long.
+    /// Other responses get at most a minute.
     PAUSE_TIMEOUT(Unit.MILLIS, 3_600_000, 1_000, 86_400_000),
-    /** The time that a client has to complete the TLS handshake and send its request headers. */
+    /// A client must complete its TLS handshake and headers in this time.
     HEADER_TIMEOUT(Unit.MILLIS, 10_000, 100, 300_000),
-    /**
-     * The minimum average transfer rate of a request body, in bytes per second. A value of 0
-     * disables the check.
-     */
+    /// A request body that falls a minute behind this many bytes per second gets a 408.
     MIN_UPLOAD_RATE(Unit.BYTES, 500, 0, 1L << 30),
+    /// A key with more variants loses the oldest.
     MAX_VARIANTS(Unit.COUNT, 32, 1, 32),
-    /**
-     * The maximum number of fetches that may run in the background or continue after their client
-     * has disconnected.
-     */
+    /// This many fetches may run without a client. Beyond that, the address with the most loses its
+    /// oldest.
     MAX_FILLS(Unit.COUNT, 1_024, 1, 65_536),
-    /** The number of event loop threads, or 0 for one thread per processor. */
+    /// This is the number of event loops, or 0 for one per processor.
     IO_THREADS(Unit.COUNT, 0, 0, 1_024);
 
     public static final List<String> KEYS = Stream.of(values()).map(Limit::key).toList();

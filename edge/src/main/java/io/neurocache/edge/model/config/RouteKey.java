@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Defines a route setting in origins.yaml, including its name, parser, range and default, and how
  * values from several rules are combined. These definitions drive the configuration parser, {@code
- * --check-config}, {@code /admin/origins} and {@code explain}. The settings themselves are
- * documented in configuration.md and settings.md.
+ * --check-config}, {@code /admin/origins} and {@code explain}. A key's Markdown comment is its
+ * entry in docs/reference/settings.md, to which {@code SettingsReferenceTest} adds the type and the
+ * default.
  *
  * <p>By default, a setting takes its value from the first rule that sets it and matches the request
  * {@linkplain Match#LITERAL literally}.
@@ -54,164 +55,276 @@ public final class RouteKey<T> {
 
     private static final List<RouteKey<?>> KEYS = new ArrayList<>();
 
+    /// `origin` names the server that runs your application, or several servers. A site needs one
+    /// unless it has `redirect` or `respond`.
+    ///
+    /// | form | meaning |
+    /// |---|---|
+    /// | `3000` | A port on localhost. |
+    /// | `HOST:PORT` | A server that speaks HTTP, or HTTPS if the port is 443. |
+    /// | `http://HOST[:PORT][/PATH]`, `https://…` | A server with an optional path, which is prepended to each request's path. |
+    /// | `unix:/PATH` | A Unix socket. |
+    /// | `./public`, `/srv/www` | A [directory](#directories), which cannot be one of several origins. |
+    /// | `s3://BUCKET[/FOLDER]` | A [bucket](#buckets). |
+    ///
+    /// If a name resolves to several addresses, up to 64 of them count as separate servers, which
+    /// share the origin's weight and `max-requests`. If you change a route's origins, the old
+    /// responses are not served, but they return if you switch back without a purge.
     public static final RouteKey<List<OriginAddress>> ORIGIN = of("origin", Mapping::origins);
 
+    /// `redirect` sends clients to a URL instead of an origin, with an optional status after it,
+    /// which defaults to 302. If a whole site redirects, its routes with their own `origin` are
+    /// exempt.
+    ///
+    /// In the target, `$1` to `$9` stand for what the wildcards and braces of the route's path
+    /// matched, from the left, and earlier ones match as much as possible. `**` stands for the
+    /// path's only `**`, or for a site's whole path, and `$$` is a dollar sign. A target with such
+    /// parts also gets the request's query, except for the parameters that it sets itself.
     public static final RouteKey<Redirect> REDIRECT = ofPath("redirect", Redirect::parse);
 
-    /**
-     * A fixed response to send instead of contacting an origin. A response with an error status
-     * counts as a restriction, so it also applies to {@linkplain Match#POSSIBLE possible} matches.
-     */
+    /// `respond` sends a status and an optional body instead of asking an origin, as in `404` or
+    /// `"200 ok"`.
     public static final RouteKey<FixedResponse> RESPOND =
             string("respond", FixedResponse::parse)
                     .restrictsIf(response -> response.status() >= 400);
 
+    /// `rewrite` is the path to request from the origin, written like a redirect's target. The
+    /// response is cached under the public URL. If the origin is also reachable without the
+    /// rewrite, the restrictions on the rewritten path apply as well.
     public static final RouteKey<UrlChange> REWRITE =
             ofPath("rewrite", UrlChange::ofRewrite)
                     .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
                     .scope(Scope.OWN_ORIGIN);
 
+    /// `preserve-host` sends the visitor's `Host` to the origin, instead of the origin's own name.
     public static final RouteKey<Boolean> PRESERVE_HOST =
             onOrOff("preserve-host").byDefault(true).scope(Scope.OWN_ORIGIN);
 
-    /** Whether {@link UrlMap} rewrites the URLs in headers such as Location. */
+    /// `map-urls` lets the node rewrite [URLs in headers](origin-requests.md#urls-in-headers).
     public static final RouteKey<Boolean> MAP_URLS =
             onOrOff("map-urls").byDefault(true).scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The servers to which the node follows the origin's redirects instead of passing them to the
-     * client.
-     */
+    /// `follow-redirects` names the hosts to which the node [follows the origin's
+    /// redirects](origin-requests.md#following-redirects). An entry means HTTPS on port 443, unless
+    /// it is a URL such as `http://localhost:9000/bucket`. `*.example.com` stands for one level of
+    /// subdomains, and requires HTTPS.
     public static final RouteKey<List<RedirectHost>> FOLLOW_REDIRECTS =
             list("follow-redirects", 64, RedirectHost::parse)
                     .byDefault(List.of())
                     .opensUnless(List::isEmpty)
                     .scope(Scope.OWN_ORIGIN);
 
-    /** The path to request for active health checks, or an empty string to disable them. */
+    // An empty string disables the checks.
+    /// `health` is a path that the node requests from each origin every five seconds, with the
+    /// `request-headers` that have no variables. Any status below 400 passes, even a redirect. An
+    /// origin that fails is used only as a last resort.
     public static final RouteKey<String> HEALTH =
             string("health", RouteKey::healthPath)
                     .byDefault("")
                     .shownAs(UrlText::of)
                     .scope(Scope.OWN_ORIGIN);
 
+    /// `health-host` is the `Host` header of health checks. By default, it is the site's first host
+    /// without a wildcard, or the origin's name if there is none or `preserve-host` is off.
     public static final RouteKey<String> HEALTH_HOST =
             string("health-host", text -> new HostPort(text, 0).host()).scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The server name and certificates for TLS connections to the origin. The daemon supplies this
-     * value after reading the certificate files.
-     */
+    /// `origin-tls` changes how the node [verifies an HTTPS origin](access.md#tls-to-the-origin).
+    /// Its `server-name` is the name to send and to verify, and `ca` is a PEM file with the CAs to
+    /// trust. `pin` is a PEM file with the origin's own certificates, whose public keys are
+    /// accepted regardless of names and dates. `cert` and `key` are a client certificate to
+    /// present.
     public static final RouteKey<TlsSettings> ORIGIN_TLS =
             RouteKey.<TlsSettings>supplied("origin-tls")
                     .byDefault(TlsSettings.DEFAULT)
                     .scope(Scope.BESIDE_ORIGIN);
 
+    /// `balance` decides which healthy origin gets a request. `first` keeps the others for
+    /// failover, `url` always sends a URL to the same origin, and `client` does that for an IP
+    /// address or IPv6 /64 network.
     public static final RouteKey<Balance> BALANCE =
             oneOf("balance", Balance.LEAST_REQUESTS).scope(Scope.OWN_ORIGIN);
 
-    /** The relative weight of each origin, or an empty list for equal weights. */
+    // An empty list means that the weights are equal.
+    /// `weights` has a number from 1 to 1000 for each origin, so `[3, 1]` sends three of four
+    /// requests to the first.
     public static final RouteKey<List<Integer>> WEIGHTS =
             list("weights", MAX_ORIGINS, text -> number(text, OriginRules.MAX_WEIGHT))
                     .byDefault(List.of())
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /** The maximum number of concurrent requests to each origin, or 0 for no limit. */
+    // The value 0 means that there is no limit.
+    /// `max-requests` limits the requests from each node that an origin works on at once. The
+    /// others [wait in a queue](fair-shares.md#the-queue-for-max-requests). By default, there is no
+    /// limit, and routes without the setting are not counted.
     public static final RouteKey<Integer> MAX_REQUESTS =
             string("max-requests", text -> number(text, 1_000_000))
                     .byDefault(0)
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The zone that contacts the origin on behalf of all other zones. The value is a zone name or
-     * {@link Zones#OFF}.
-     */
+    /// `shield` is the [zone](../guides/regions.md#the-shield) that fetches from the origin for all
+    /// other zones.
     public static final RouteKey<String> SHIELD =
             string("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
                     .byDefault(Zones.OFF)
                     .scope(Scope.OWN_ORIGIN);
 
+    /// `http2` decides whether the node speaks [HTTP/2](origin-connections.md#http2) to the origin.
+    /// By default, it does so only for gRPC, because a slow client can delay others on the same
+    /// connection.
     public static final RouteKey<Http2> HTTP2 =
             string("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
                     .byDefault(Http2.AUTO)
                     .scope(Scope.OWN_ORIGIN);
 
+    /// `connect-timeout` limits the time for connecting to the origin.
     public static final RouteKey<Duration> CONNECT_TIMEOUT =
             duration("connect-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(5));
 
+    /// `response-timeout` limits the wait for the response headers, and then for each part of the
+    /// body. Unless you set it, a request with nothing to fall back on may [wait
+    /// longer](http.md#websockets-and-long-responses).
     public static final RouteKey<Duration> RESPONSE_TIMEOUT =
             duration("response-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(30));
 
-    /**
-     * How long requests wait for an origin that has stopped accepting connections, as it does
-     * during a restart.
-     */
+    /// `restart-timeout` is how long requests [wait for a restarting
+    /// origin](origin-connections.md#restarting-origins).
     public static final RouteKey<Duration> RESTART_TIMEOUT =
             duration("restart-timeout", "0s", "30s").byDefault(Duration.ofSeconds(10));
 
-    /**
-     * The region and credentials for an S3 bucket. The daemon supplies this value after looking up
-     * the credentials.
-     */
+    /// `s3-region` replaces the region from the environment. With it, you can write a private
+    /// bucket as `https://HOST/BUCKET[/FOLDER]` to choose its server.
     public static final RouteKey<S3Access> S3 =
             RouteKey.<S3Access>supplied("s3-region")
                     .shownAs(access -> access.region() + (access.isPublic() ? " (no keys)" : ""))
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /** The page for missing files. {@link Route#staticSite} supplies the default. */
+    // Route.staticSite supplies the default.
+    /// `not-found` is the file to serve in place of a missing one, with status 404. For a
+    /// single-page application, write `/index.html 200`. By default, it is `/404.html` for a bucket
+    /// or directory, and `off` otherwise.
+    ///
+    /// Any value except `off` makes the origin a static site, for which the node responds with the
+    /// first of these that exists:
+    ///
+    /// 1. The requested file, or the folder's `index.html` if the path ends in a slash.
+    /// 2. `/docs.html` for `/docs`, if the request is for a page.
+    /// 3. A redirect from `/docs` to `/docs/`, if `/docs/index.html` exists.
+    /// 4. The `not-found` page. With status 200, it answers only requests for a page.
+    ///
+    /// A browser's navigation is a request for a page, and so is another client's request without a
+    /// well-known extension. Status 403 counts as missing too. Restrictions on an index page also
+    /// cover its folder's URL, and `/docs` and `/docs.html` share theirs.
+    ///
+    /// A missing or generic `Content-Type` is taken from the extension, except that an HTML, SVG or
+    /// XML file that is stored as `application/octet-stream` and requested by name remains a
+    /// download. `x-amz-website-redirect-location` becomes a 301. If strangers can upload files,
+    /// set `not-found: off`, which disables both.
     public static final RouteKey<StaticSite> NOT_FOUND =
             string("not-found", StaticSite::parse).scope(Scope.OWN_ORIGIN_EVEN_FOR_SITE);
 
+    /// `price` is what a gigabyte from the route's origins costs, or a mapping such as `{ gb: 0.12,
+    /// million-requests: 20 }`. The default eviction policy keeps the objects that save the most.
+    /// The two prices must not both be 0, and all origins need the same currency.
     public static final RouteKey<FetchCost> PRICE =
             of("price", PriceSetting::read)
                     .byDefault(FetchCost.DEFAULT)
                     .shownAs(PriceSetting::describe)
                     .scope(Scope.BESIDE_ORIGIN);
 
+    /// `allow` has the IP addresses, ranges and files of them that may use a site or route.
+    /// Everyone else gets a 403.
+    ///
+    /// A file's path starts with `/` or `./`. It has up to 16 MiB, with an entry such as
+    /// `10.0.0.0/8` or `10.0.0.1-10.0.0.9` on each line, and comments after `#` or `;`. The node
+    /// reloads it when it changes, so replace it by renaming, because a half-written file is a
+    /// valid, shorter list.
     public static final RouteKey<List<Addresses>> ALLOW =
             of("allow", RouteKey::addresses).addingUp(Match.POSSIBLE);
 
+    /// `deny` has the addresses, ranges and files of them that get a 403, even if `allow` includes
+    /// them.
     public static final RouteKey<List<Addresses>> DENY =
             of("deny", RouteKey::addresses).addingUp(Match.POSSIBLE);
 
+    /// `rate-limit` is the rate, such as `10/1m`, above which a client address or IPv6 /64 network
+    /// gets a 429. A client may use it in one burst, and each node counts separately.
     public static final RouteKey<RateLimit> RATE_LIMIT =
             string("rate-limit", RateLimit::parse).addingUp(Match.POSSIBLE);
 
+    /// `basic-auth` maps user names to password hashes from `openssl passwd -6`, or bcrypt hashes
+    /// with a cost of at most 14. A password has up to 256 bytes, of which bcrypt uses 72. It is
+    /// not forwarded, and all users share the cached responses.
     public static final RouteKey<Map<String, String>> BASIC_AUTH =
             of("basic-auth", RouteKey::users)
                     .shownAs(users -> "for " + users.size())
                     .addingUp(Match.POSSIBLE);
 
+    /// `forward-auth` is the URL of a [service that must approve each
+    /// request](access.md#single-sign-on), such as `unix:/run/sso.sock:/verify`. The long form, `{
+    /// url: URL, copy-headers: [Remote-User] }`, also accepts `origin-tls`.
     public static final RouteKey<ForwardAuth> FORWARD_AUTH =
             RouteKey.<ForwardAuth>of("forward-auth", ForwardAuth::read).addingUp(Match.POSSIBLE);
 
+    /// `signed-urls` lists up to eight keys of at least 16 characters. The route then accepts only
+    /// GET and HEAD requests for [files](../guides/links.md) or [folders](access.md#folder-tokens)
+    /// that are signed with one of them.
     public static final RouteKey<SignedUrls> SIGNED_URLS =
             of("signed-urls", SignedUrls::read).addingUp(Match.POSSIBLE);
 
-    /** The maximum size of a request body, in bytes. */
+    /// `max-upload` is the size above which a request body gets a 413. To raise an inherited limit,
+    /// also `lift` it.
     public static final RouteKey<Long> MAX_UPLOAD =
             string("max-upload", Quantities::parseSize)
                     .shownAs(Units::formatSize)
                     .addingUp(Match.POSSIBLE);
 
-    /**
-     * The size in bytes up to which a request body of unknown length is buffered, for an origin
-     * that requires {@code Content-Length}. Larger bodies of unknown length are rejected.
-     */
+    /// `buffer-upload` is the size up to which the node buffers a [request body without a
+    /// length](origin-requests.md#request-bodies-without-a-length), for origins that require
+    /// `Content-Length`.
     public static final RouteKey<Long> BUFFER_UPLOAD =
             string("buffer-upload", RouteKey::bufferSize)
                     .shownAs(Units::formatSize)
                     .scope(Scope.OWN_ORIGIN);
 
+    /// `purge-from` has the addresses or ranges that may send [`PURGE` and `BAN`
+    /// requests](purge-clients.md#purge-and-ban) to a site. Their purges by tag can also remove
+    /// other sites' responses.
     public static final RouteKey<List<AddressRange>> PURGE_FROM =
             list("purge-from", 64, AddressRange::parse)
                     .byDefault(List.of())
                     .opensUnless(_ -> false);
 
-    /**
-     * The patterns that identify an edit by its request and response. A match expires the site's
-     * pages, or the whole site.
-     */
+    /// `purge-after` lists up to 64 patterns that identify an edit, and replaces the preset's list.
+    /// The first entry that matches a request and its response decides what
+    /// [expires](purge.md#purges-by-the-application). Anyone can forge a request, so match a
+    /// response that only an editor can get:
+    ///
+    /// ```yaml
+    /// sites:
+    ///   example.com:
+    ///     origin: localhost:3000
+    ///     purge-after:
+    ///       - { path: /admin/**, status: 303, response-header: "Set-Cookie=flash=saved*" }
+    /// ```
+    ///
+    /// An entry needs a `status` from 200 to 399, and can have a route's `path`, `query`, `header`,
+    /// `cookie` and `method`, which defaults to all unsafe methods. `body` matches a field of a
+    /// URL-encoded form of up to 128 KiB, in its encoded form except for slashes and brackets. A
+    /// list means alternatives, but `response-header` requires every header that it names. `unless`
+    /// excludes a request as soon as one of its conditions might match, as in a body that the node
+    /// does not read. With `expire-sparingly`, the node also reads multipart forms, and `unless`
+    /// applies only to the fields that it finds.
+    ///
+    /// | `then` | effect |
+    /// |---|---|
+    /// | `expire` | The pages expire, but not the static files. This is the default. |
+    /// | `expire-site` | The static files expire too. |
+    /// | `expire-soon` | Repeated changes may wait five minutes. Use it for changes that any visitor can make. |
+    /// | `refresh-soon` | Like `expire-soon`, but a preset's pages are served while they are refreshed. |
+    /// | `expire-for-guests` | The pages expire only if the writer is signed in. |
+    /// | `expire-sparingly` | The same, but after a burst of ten, at most every five minutes. Use it if forged credentials could match. |
+    /// | `verify-editor` | Nothing expires, but the entry's `cookie` exempts its owner's next 100 writes from that limit. |
     public static final RouteKey<List<EditPattern>> PURGE_AFTER =
             of("purge-after", EditPattern::read)
                     .byDefault(List.of())
@@ -219,19 +332,38 @@ public final class RouteKey<T> {
                             edits.size() + (edits.size() == 1 ? " kind" : " kinds") + " of edit")
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The URLs to poll in order to detect a new build of the application, or new content. A new
-     * build purges the pages of every route that has this setting.
-     */
+    /// `purge-on-build` polls the origin, and purges the pages of the routes with this setting when
+    /// it finds a new build. Static files stay for open tabs. The value is an entry such as `{
+    /// path: /version.txt, body: ".+", every: 30s }`, or up to eight of them. The polls keep an
+    /// origin from scaling to zero, unless you `lift` the setting.
+    ///
+    /// `path` defaults to `/`. `response-header` names the headers that identify a build, and
+    /// `body` has regular expressions that find its ID in the first 4 MiB. The node follows three
+    /// redirects within the host, and reads only responses with status 200 or 404. `every` ranges
+    /// from 2s to 1d and defaults to 5s, and it is multiplied by a tenth of the number of nodes,
+    /// rounded up.
+    ///
+    /// With `then: expire`, the entry polls a feed for content that changes without passing through
+    /// the node, and a new version expires the pages as an edit does. `path` is then required, and
+    /// may list eight alternatives, and `every` defaults to 5m. The version comes from a 200
+    /// response or a redirect, but never from an HTML page. A node polls a host once it has fetched
+    /// one of its pages, and at most eight hosts that match a site's wildcard.
     public static final RouteKey<List<PollRule>> PURGE_ON_BUILD =
             of("purge-on-build", PollRule::readAll).byDefault(List.of()).scope(Scope.OWN_ORIGIN);
 
+    /// `lift` names the settings that a route does not inherit from later routes, the preset or the
+    /// site, such as `[basic-auth, rate-limit]`. The route can then set its own value.
     public static final RouteKey<List<String>> LIFT =
             list("lift", 64, RouteKey::liftable).addingUp(Match.CERTAIN);
 
+    /// `cache: off` forwards every request and stores nothing. An earlier route with `cache: on`
+    /// makes an exception, also to a preset's rules, but a `ttl` alone does not.
     public static final RouteKey<Boolean> CACHE =
             onOrOff("cache").byDefault(true).opensUnless(isOn -> !isOn);
 
+    /// `ttl` replaces the origin's lifetime for successful responses. A mapping such as `{ 200: 5m,
+    /// 404: 10s, 3xx: 1d }` sets lifetimes by status. The [sharing rules](../guides/sharing.md),
+    /// `no-store`, `private`, `no-cache` and `Set-Cookie` still apply.
     public static final RouteKey<Duration> TTL =
             RouteKey.<Duration>of("ttl", RouteKey::ttl).opensUnless(Duration::isZero);
 
@@ -245,87 +377,107 @@ public final class RouteKey<T> {
                     .opensUnless(
                             lifetimes -> lifetimes.values().stream().allMatch(Duration::isZero));
 
+    /// `default-ttl` is the lifetime of a response that specifies none. By default, it comes from
+    /// the preset, or is [estimated](sharing.md#guesses) from `Last-Modified`, which `0s` prevents.
+    /// Under a preset with a lifetime for pages, it [changes only that
+    /// lifetime](../guides/stale.md#change-the-times).
     public static final RouteKey<Duration> DEFAULT_TTL =
             string("default-ttl", RouteKey::lifetime).opensUnless(Duration::isZero);
 
+    /// `error-ttl` is the lifetime of [cacheable errors](caching.md), such as 404, that specify
+    /// none.
     public static final RouteKey<Duration> ERROR_TTL =
             duration("error-ttl", "0s", "365d")
                     .byDefault(Duration.ZERO)
                     .opensUnless(Duration::isZero);
 
-    /**
-     * The minimum lifetime of responses for which the origin specifies a lifetime. Unlike {@code
-     * ttl}, this setting never makes an uncacheable response cacheable.
-     */
+    /// `min-ttl` raises a shorter lifetime of a 200 response, unless that is 0 or the query has a
+    /// secret such as `token`. It never makes a response cacheable.
     public static final RouteKey<Duration> MIN_TTL =
             string("min-ttl", RouteKey::lifetime)
                     .byDefault(Duration.ZERO)
                     .opensUnless(Duration::isZero);
 
-    /** The maximum lifetime of responses for which the origin specifies a lifetime. */
+    /// `max-ttl` limits the lifetimes that the origin or the presets for WordPress and Ghost
+    /// specify. `ttl` and `min-ttl` take precedence, and browsers still get the origin's lifetime.
     public static final RouteKey<Duration> MAX_TTL = duration("max-ttl", "1s", "365d");
 
+    /// `set-cookie` decides whether a response that sets a cookie is stored. `strip` stores it
+    /// without the cookie if the visitor is anonymous, and `store` sends the cookie to everyone.
+    /// `store-language` does that only for a common language cookie that is in the key and holds
+    /// just a language code.
     public static final RouteKey<SetCookie> SET_COOKIE =
             oneOf("set-cookie", SetCookie.REFUSE)
                     .opensUnless(SetCookie.REFUSE::equals)
                     .scope(Scope.OWN_ORIGIN);
 
-    /** The policy for sharing responses between requests with and without credentials. */
+    /// `sharing` decides what visitors share. `safe` applies the [five sharing
+    /// rules](../guides/sharing.md), and `guest-pages` adds those of [the generic
+    /// preset](presets.md#generic). `as-stated` serves a response with a stated lifetime to
+    /// everyone, whoever fetched it, although a request with `Authorization` still needs `public`,
+    /// `s-maxage` or `must-revalidate`.
     public static final RouteKey<StorePolicy.Sharing> SHARING =
             oneOf("sharing", StorePolicy.Sharing.SAFE)
                     .opensUnless(StorePolicy.Sharing.SAFE::equals)
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The actions of the forms that work without a session. Such a form does not keep its page out
-     * of the cache.
-     */
+    /// `ignore-forms` has patterns for the `action` of forms that work without a session. Such a
+    /// form does not [keep its page out of the cache](sharing.md#cookies-and-forms), unless it has
+    /// a password field.
     public static final RouteKey<List<Glob>> IGNORE_FORMS =
             names("ignore-forms", 64, Glob::of, NameKind.PATH)
                     .byDefault(List.of())
                     .opensUnless(List::isEmpty)
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The texts that precede harmless random values. Such a value may differ between two renders of
-     * a page that is shared.
-     */
+    /// `ignore-random` has the words that precede values which may [differ between two
+    /// renders](sharing.md#pages) of a shared page, such as `data-request-id`. All guests then get
+    /// the same value, so never list a session. If you list a CSRF token, the forms that need it
+    /// fail for guests.
+    ///
+    /// A value ends at the next space, quote or bracket, and may also differ where the page repeats
+    /// it if it has at least eight characters. A value that the response sets in a cookie is never
+    /// ignored, unless that cookie is a CSRF token.
     public static final RouteKey<List<PrecedingText>> IGNORE_RANDOM =
             names("ignore-random", 16, PrecedingText::parse, NameKind.PAGE_TEXT)
                     .byDefault(List.of())
                     .opensUnless(List::isEmpty)
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The application's login cookies. Other cookies then count only if they look like a session or
-     * are among the {@link LearnedCookies}.
-     */
+    /// `login-cookies` has patterns for the cookies that mark a visitor as signed in, such as
+    /// `[remember_me, cart_*]`. They are added to the preset's.
     public static final RouteKey<List<Glob>> LOGIN_COOKIES =
             names("login-cookies", 64, Glob::ofName, NameKind.COOKIE)
                     .addingUp(Match.LITERAL)
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * Cookies that count. If the operator sets this key, no others do except the {@link
-     * #LOGIN_COOKIES}.
-     */
+    /// `pass-cookies` has patterns for the only cookies that count besides the `login-cookies`.
+    /// Write `none` for no others, or `"*"` for all.
     public static final RouteKey<List<Glob>> PASS_COOKIES =
             names("pass-cookies", 64, Glob::ofText, NameKind.COOKIE)
                     .addingUp(Match.LITERAL)
                     .scope(Scope.OWN_ORIGIN);
 
-    /**
-     * The cookies whose values are part of the cache key. These cookies are also forwarded to the
-     * origin.
-     */
+    /// `key-cookies` names the cookies that select a version of a page, such as a currency. Each
+    /// value gets its own copy, and a response that changes such a cookie is not stored, except
+    /// with `store-language`.
     public static final RouteKey<List<Glob>> KEY_COOKIES =
             names("key-cookies", 64, Glob::ofText, NameKind.COOKIE)
                     .addingUp(Match.POSSIBLE)
                     .scope(Scope.OWN_ORIGIN);
 
+    /// `key-headers` names the request headers that select a copy, and adds them to `Vary`. A CDN's
+    /// headers such as `CF-IPCountry` are accepted only from `trusted-proxies`.
     public static final RouteKey<List<String>> KEY_HEADERS =
             list("key-headers", 8, KeyFields::name).addingUp(Match.POSSIBLE);
 
+    /// `ignore-cache-control` lists the directives to ignore in responses that have a lifetime:
+    /// `no-cache`, `must-revalidate`, `no-store` and `private`, or `on` for the first two.
+    /// `zero-max-age` gives the `default-ttl` to a 200 response with `public, max-age=0` and no
+    /// `must-revalidate`.
+    ///
+    /// A response that is cacheable only because of this setting is stored only if its request had
+    /// no [credentials](sharing.md#credentials), and never with its `Set-Cookie`.
     public static final RouteKey<List<Directive>> IGNORE_CACHE_CONTROL =
             of("ignore-cache-control", RouteKey::ignored)
                     .byDefault(List.of())
@@ -333,67 +485,88 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN)
                     .opensUnless(List::isEmpty);
 
+    /// `ignore-query` has patterns for the parameters to leave out of the key. The last match wins,
+    /// and `!` negates, so `["*", "!page"]` keeps only `page`. Presets and buckets ignore tracking
+    /// parameters such as `utm_source`.
     public static final RouteKey<List<Parameters>> IGNORE_QUERY =
             names("ignore-query", KeyNormalizer.MAX_PARAMETERS, Parameters::parse, Parameters::flaw)
                     .byDefault(List.of());
 
+    /// `sort-query` makes the key independent of the order of parameters.
     public static final RouteKey<Boolean> SORT_QUERY = onOrOff("sort-query").byDefault(false);
 
-    /**
-     * The host under which all hosts of a site share their cache entries, or an empty string if
-     * each host is cached separately.
-     */
+    // The first host of the site, or an empty string if the setting is off.
+    /// With `share-hosts: on`, all of a site's hosts share their cached responses, and origin
+    /// requests name the first host. By default, each host is cached separately.
     public static final RouteKey<String> SHARE_HOSTS =
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
-    /**
-     * Whether the node compresses responses. Cached responses get compressed copies. Responses
-     * without such a copy are compressed on the fly.
-     */
+    // SiteDefaults turns this on for sites.
+    /// `compress` lets the node [compress responses](compression.md). By default, it is on for
+    /// sites, and off under `origins`.
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 
-    /** Whether browsers get cached JPEG and PNG images as AVIF. */
+    /// `images` serves cached JPEG and PNG files [as AVIF](../guides/images.md), which is smaller
+    /// but lossy.
     public static final RouteKey<Boolean> IMAGES = onOrOff("images").byDefault(false);
 
-    /** How long a stale response may be served while it is being revalidated (RFC 5861 §3). */
+    /// `stale-while-revalidate` is how long an expired response may be served while it is
+    /// refreshed, or `off`. By default, this [depends on the preset](../guides/stale.md). The
+    /// origin's directive of the same name takes precedence, and `must-revalidate`,
+    /// `proxy-revalidate` and `no-cache` prevent it.
     public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
             string("stale-while-revalidate", RouteKey::staleWindow)
                     .shownAs(window -> window.isZero() ? "off" : Units.formatDuration(window));
 
-    /** How long a stale response may be served during an outage of the origins (RFC 5861 §4). */
+    /// `stale-if-error` is how long an expired response may be served during an
+    /// [outage](caching.md#outages). Unless you set it yourself, it usually does not cover
+    /// responses with `s-maxage` or without a lifetime, or those that an edit has expired.
     public static final RouteKey<Duration> STALE_IF_ERROR =
             string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ofDays(1));
 
-    /** Whether status 503 with Retry-After is a maintenance page instead of an outage. */
+    /// `show-maintenance` treats a 503 with `Retry-After` as a maintenance page instead of an
+    /// outage. The node passes it on even if it has an expired copy, and keeps the server in use.
     public static final RouteKey<Boolean> SHOW_MAINTENANCE =
             onOrOff("show-maintenance").byDefault(false);
 
+    /// `when-partitioned` decides whether a [partitioned node](peers.md#partitioned-nodes) whose
+    /// lease has expired serves cached responses or returns 503. Uploads get a 503 in either case.
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 
+    /// `stale-when-partitioned` is how long such a node serves its responses before it fetches them
+    /// again. Purges can stay [pending](purge-guarantee.md#pending-purges) for the longest time
+    /// that any route sets.
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
-    /**
-     * Whether all of a site's requests go to the origin, while the node reports what it would have
-     * served from its cache.
-     */
+    /// `observe` sends all of a site's requests to the origin, and [reports what the cache would
+    /// have served](../guides/observe.md). Turning it on purges the site.
     public static final RouteKey<Boolean> OBSERVE = onOrOff("observe").byDefault(false);
 
-    /**
-     * Whether a small share of hits is compared with the origin, to find pages that must not be
-     * shared.
-     */
+    /// `check-hits` [compares a small share of hits with the
+    /// origin](../guides/observe.md#checks-in-production). A page with a guessed lifetime is
+    /// checked only if you or its preset set this key.
     public static final RouteKey<Boolean> CHECK_HITS =
             onOrOff("check-hits").byDefault(true).opensUnless(isOn -> isOn);
 
-    /** The values {@code off}, {@code on} and {@code warm} of {@code prefetch}. */
+    // This key has the values off, on and warm.
+    /// `prefetch` decides what the node [fetches by itself](prefetching.md#what-is-prefetched).
+    /// `on` refreshes the responses that will probably be requested again, and `warm` adds rarely
+    /// requested pages. `read-ahead` adds the next URLs of a sequence to whatever else applies, and
+    /// can be combined, as in `[on, read-ahead]`.
+    ///
+    /// A page with a [guessed lifetime](sharing.md#guesses) might perform an action, so it is
+    /// prefetched only if you or its preset set this key. Objects behind an access rule other than
+    /// `deny` are not prefetched, except by read-ahead within a signed folder.
     public static final RouteKey<Prefetch> PREFETCH =
             RouteKey.<Prefetch>of("prefetch", Prefetch::readLevel)
                     .byDefault(Prefetch.ON)
                     .opensUnless(level -> level == Prefetch.OFF);
 
-    /** The query parameters that merely name a page, so that its URL may be refreshed. */
+    /// `prefetch-query` has the parameters that merely name a page. A URL with any other parameter
+    /// is not refreshed, and gets no lifetime from the generic preset, because such links often do
+    /// something.
     public static final RouteKey<List<Glob>> PREFETCH_QUERY =
             names(
                             "prefetch-query",
@@ -409,30 +582,46 @@ public final class RouteKey<T> {
     public static final RouteKey<List<Prefetch>> EXTRA_PREFETCH =
             RouteKey.<List<Prefetch>>of("prefetch", Prefetch::readExtras).addingUp(Match.CERTAIN);
 
+    /// `headers` sets response headers, which do not affect how the node caches. `""` removes a
+    /// header, and `+Link` adds a value. `{ "404, 5xx": { Cache-Control: no-store } }` sets headers
+    /// by status, where 200 includes 206 and 304. Without a status, a cache lifetime is added only
+    /// to 2xx, 301 and 308 responses. Names cannot be removed from `Vary`.
     public static final RouteKey<Map<Target, List<String>>> HEADERS =
             of("headers", FieldChanges::read)
                     .shownAs(RouteKey::withoutCookies)
                     .addingUp(Match.LITERAL);
 
-    /**
-     * The header changes for requests to the origin. {@link Combination} decides which origins
-     * receive the configured values.
-     */
+    // Combination decides which origins receive the values.
+    /// `request-headers` does the same for requests to the origin, as in `{ X-Real-IP: $remote_addr
+    /// }`. The cache ignores a value that is replaced or removed, so with `{ Cookie: "" }`, all
+    /// visitors get the same pages.
+    ///
+    /// Both settings accept these nginx variables, and `$$` for a dollar sign. An empty result
+    /// removes the header.
+    ///
+    /// | variables | effect in `request-headers` |
+    /// |---|---|
+    /// | `$scheme`, `$host`, `$http_host`, `$server_port`, `$request_method`, `$request_uri`, `$uri`, `$args`, `$arg_NAME` | The values come from the cache key, so the response can be shared. |
+    /// | `$remote_addr`, `$proxy_add_x_forwarded_for`, `$request_id`, `$server_protocol` | The response is not stored if its `Vary` lists the header. |
+    /// | `$http_NAME`, `$cookie_NAME`, `$ssl_client_` with `s_dn`, `i_dn`, `serial`, `fingerprint` (SHA-1), `escaped_cert` or `verify` | A request to a site bypasses the cache if the variable has a value. |
     public static final RouteKey<Map<Target, List<String>>> REQUEST_HEADERS =
             of("request-headers", FieldChanges::read)
                     .shownAs(fields -> text(List.copyOf(fields.keySet())))
                     .addingUp(Match.POSSIBLE);
 
-    /**
-     * The custom pages for errors that the node generates, keyed by status code or status class.
-     */
+    /// `error-page` is an `.html` file of up to 256 KiB for the node's own 5xx errors, or a mapping
+    /// such as `{ 403: no.html, 5xx: down.html }`. Any `$request_id` in it is replaced. A stale
+    /// response takes precedence if it may be served.
     public static final RouteKey<Map<String, ErrorPage>> ERROR_PAGE =
             RouteKey.<Map<String, ErrorPage>>of("error-page", RouteKey::errorPages)
                     .byDefault(Map.of());
 
+    /// `intercept-errors` lets the error pages replace the origin's errors too.
     public static final RouteKey<Boolean> INTERCEPT_ERRORS =
             onOrOff("intercept-errors").byDefault(false);
 
+    /// `name` labels a route's requests in the [metrics](metrics.md#prometheus). By default, the
+    /// label has the host and the pattern.
     public static final RouteKey<String> NAME = string("name", RouteKey::metricName);
 
     private final String name;
