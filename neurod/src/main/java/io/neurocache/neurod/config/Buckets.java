@@ -26,9 +26,11 @@ record Buckets(Map<String, String> environment) {
     private static final String SCHEME = "s3://";
     private static final String REGION = "s3-region";
     private static final String DEFAULT_REGION = "us-east-1";
+
     /// `s3-credentials` is a file in the format of `~/.aws/credentials`, whose first profile
     /// replaces the keys from the environment.
     private static final String CREDENTIALS = "s3-credentials";
+
     private static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
     private static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
 

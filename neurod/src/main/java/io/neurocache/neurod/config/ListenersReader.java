@@ -26,11 +26,12 @@ final class ListenersReader {
     /// | key | meaning |
     /// |---|---|
     /// | `http`, `https` | The port or `HOST:PORT` to listen on. |
-    /// | `public-port` | The port that visitors connect to, if a proxy or NAT maps it. |
-    /// | `http3` | If `off`, the listener opens no UDP port. |
+    /// | `public-port` | The port that visitors connect to, if a proxy or NAT maps it. It appears in redirects and `Alt-Svc`. |
+    /// | `http3` | If `off`, the listener serves no HTTP/3 and opens no UDP port. |
     /// | `proxy-protocol` | The addresses or ranges of TCP proxies. Every connection must come from one, with a PROXY header of version 1 or 2, and HTTP/3 is disabled. |
     ///
     /// To serve HTTP/3 on a machine's secondary IP address, bind a listener to that address.
+    /// Otherwise, UDP replies come from the primary address, and browsers keep using HTTP/2.
     static final String KEY = "listen";
 
     /** The number of listeners is limited because a purge by URL names the page on every port. */

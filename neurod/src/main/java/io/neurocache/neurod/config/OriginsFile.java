@@ -63,7 +63,9 @@ public final class OriginsFile {
     private static final String NOTIFY = "notify";
 
     /// With the top-level `private-uploads: on`, reading an object under `/cache/` requires a
-    /// token, even on loopback, and the response forbids caching. By default, anyone may read it.
+    /// token, even on loopback, and the response has `Cache-Control: private, no-store`. Each node
+    /// enforces its own configuration, so set the key on all of them. By default, anyone may read
+    /// it.
     private static final String PRIVATE_UPLOADS = "private-uploads";
 
     private static final List<String> FILE_KEYS =

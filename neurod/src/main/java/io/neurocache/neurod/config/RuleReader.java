@@ -36,10 +36,12 @@ final class RuleReader {
     /// | `header`, `cookie`, `query` | The request has this header, cookie or parameter, written as `NAME` or `NAME=VALUE`. |
     /// | `client` | The client has one of up to 1,000 IP addresses or ranges. |
     ///
-    /// In values, and in the names of cookies and parameters, `*` matches any text. In GET and HEAD
-    /// requests, `cookie: "*"` ignores [known harmless cookies](sharing.md#credentials). Requests
-    /// that match a header, cookie, query or client condition are cached separately, unless the
-    /// route sets or lifts only access keys, `headers` or `name`.
+    /// With only a `NAME`, any value matches. In values, and in the names of cookies and
+    /// parameters, `*` matches any text. In GET and HEAD requests, `cookie: "*"` ignores [known
+    /// harmless cookies](sharing.md#credentials). Requests that match a header, cookie, query or
+    /// client condition are cached separately, unless the route sets or lifts only access keys,
+    /// `headers` or `name`. The conditions `host`, `header`, `cookie` and `query` take one value
+    /// each, so use several routes, or alternatives such as `User-Agent=*{GPTBot,ClaudeBot}*`.
     private static final String ROUTES = "routes";
 
     /// With `exact: on`, a route's [restrictions](#spellings) do not extend to the paths below its

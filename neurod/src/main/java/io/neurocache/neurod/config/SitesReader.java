@@ -39,18 +39,19 @@ final class SitesReader {
     ///
     /// The *default site*, named `"*"`, serves every other host on its listeners, and caches each
     /// host separately. Its origin must not trust the `Host` header, and it never obtains
-    /// certificates through ACME. It treats an HTTP/1.0 request without a host as one for
-    /// `localhost`. If it has an origin and no `client-ca`, its rules also apply under `/cache/`,
-    /// where a client without a token can read only uploads.
+    /// certificates through ACME. Clients that ask for an unknown name or none get its `cert`. The
+    /// site treats an HTTP/1.0 request without a host as one for `localhost`. If it has an origin
+    /// and no `client-ca`, its rules also apply under `/cache/`, where a client without a token can
+    /// read only uploads.
     private static final String HOSTS = "hosts";
 
-    /// `preset` selects [ready-made rules](presets.md) for an application, or `none`. By default,
-    /// it is `auto`, so the node recognizes the application if it can. It never chooses `generic`
-    /// by itself.
+    /// `preset` selects [ready-made rules](presets.md) for an application. By default, it is
+    /// `auto`, so the node recognizes the application if it can. It never chooses `generic` by
+    /// itself.
     private static final String PRESET = "preset";
 
-    /// `http` decides whether a site answers plain HTTP requests itself. By default, it redirects
-    /// them, even if the node has no HTTPS listener.
+    /// `http` decides what a site does with plain HTTP requests. By default, it redirects them to
+    /// HTTPS, even if the node has no HTTPS listener.
     private static final String HTTP = "http";
 
     /// `cert` is a [PEM file](access.md#certificate-files) with a site's certificate chain. Without

@@ -85,6 +85,7 @@ record Definition(Class<?> owner, String field, String comment) {
         return Stream.of(type.getDeclaredFields())
                 .filter(each -> each.getName().equals(name))
                 .findFirst()
-                .flatMap(each -> ReflectionSupport.tryToReadFieldValue(each, instance).toOptional());
+                .flatMap(
+                        each -> ReflectionSupport.tryToReadFieldValue(each, instance).toOptional());
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.neurod.docs.MarkdownFiles;
 import java.io.IOException;
 import java.nio.file.Files;

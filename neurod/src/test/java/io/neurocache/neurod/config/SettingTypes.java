@@ -26,20 +26,15 @@ final class SettingTypes {
 
     private static final List<Probe> PROBES =
             List.of(
+                    listOf("10.0.0.1"),
+                    listOf("1"),
+                    listOf("a"),
                     new Probe(
                             "zzzz",
                             "must be (?:one of )?((?:[\\w-]+, )*[\\w-]+ or [\\w-]+)$",
                             found -> found.group(1).replaceAll("\\b(?!or\\b)\\w[\\w-]*", "`$0`")),
                     new Probe("9999d", "must be " + RANGE, range("a duration")),
-                    new Probe("1TiB", "must be between (\\w+B) and (\\w+)$", range("a size")),
-                    new Probe(
-                            Collections.nCopies(1001, "10.0.0.1").toString(),
-                            "must contain at most (\\d+) entries",
-                            found ->
-                                    String.format(
-                                            Locale.ROOT,
-                                            "up to %,d entries",
-                                            Integer.parseInt(found.group(1)))));
+                    new Probe("1TiB", "must be between (\\w+B) and (\\w+)$", range("a size")));
 
     /** A wrong value, the error that it may cause, and the type that this error reveals. */
     private record Probe(String value, String error, Function<MatchResult, String> type) {}
@@ -61,6 +56,18 @@ final class SettingTypes {
                                 .flatMap(matcher -> matcher.results().map(probe.type)))
                 .findFirst()
                 .orElse("");
+    }
+
+    /** Returns a probe with too many entries, which works if the setting accepts this entry. */
+    private static Probe listOf(String entry) {
+        return new Probe(
+                Collections.nCopies(1001, entry).toString(),
+                "must contain at most (\\d+) entries",
+                found ->
+                        String.format(
+                                Locale.ROOT,
+                                "a list of up to %,d entries",
+                                Integer.parseInt(found.group(1))));
     }
 
     private static Function<MatchResult, String> range(String unit) {

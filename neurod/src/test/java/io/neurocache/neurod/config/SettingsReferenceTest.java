@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +38,7 @@ class SettingsReferenceTest {
     private static final Pattern ENTRY = Pattern.compile("(?ms)^### `([\\w-]+)`$.*?(?=\n^##|\\z)");
 
     @Test
+    @Tag("long")
     void thePageOfSettingsMatchesTheDefinitions() throws IOException {
         Map<String, Definition> settings =
                 OWNERS.stream()
@@ -50,7 +53,8 @@ class SettingsReferenceTest {
                 "settings.md",
                 ENTRY.matcher(page)
                         .replaceAll(found ->
-                                Matcher.quoteReplacement(entry(settings.get(found.group(1))))));
+                                Matcher.quoteReplacement(
+                                        entry(requireNonNull(settings.get(found.group(1)))))));
     }
 
     @Test
@@ -77,7 +81,10 @@ class SettingsReferenceTest {
         if (type.isEmpty()) {
             values = usual.isEmpty() ? "" : "\nThe default is " + usual + ".";
         } else {
-            values = "\nIt takes " + type + (usual.isEmpty() ? "." : " (default " + usual + ").");
+            values =
+                    "\nThe value is "
+                            + type
+                            + (usual.isEmpty() ? "." : " (default " + usual + ").");
         }
         String rest = parts.length > 1 ? parts[1] : "";
         return "### `" + setting.name() + "`\n\n" + parts[0] + values + rest + "\n";
@@ -93,7 +100,10 @@ class SettingsReferenceTest {
         Limit limit = (Limit) definition.constant();
         Limit.Unit unit = limit.unit();
         // The daemon derives the default of max-body from the size of the cache.
-        String usual = limit == Limit.MAX_BODY ? "as large as possible" : unit.format(limit.defaultValue());
+        String usual =
+                limit == Limit.MAX_BODY
+                        ? "the largest possible"
+                        : unit.format(limit.defaultValue());
         return "| `%s` | %s to %s (default %s) | %s |\n"
                 .formatted(
                         limit.key(),

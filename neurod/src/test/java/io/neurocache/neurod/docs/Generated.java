@@ -22,7 +22,8 @@ public final class Generated {
                                 Separators.createDefaultInstance()
                                         .withObjectNameValueSpacing(Separators.Spacing.AFTER))
                         .withObjectIndenter(new DefaultIndenter("  ", "\n"));
-        assertText(name, new ObjectMapper().writer().with(printer).writeValueAsString(content) + "\n");
+        assertText(
+                name, new ObjectMapper().writer().with(printer).writeValueAsString(content) + "\n");
     }
 
     /** Works like {@link #assertFile} for a text. */

@@ -19,11 +19,12 @@ public enum Limit {
     /// A longer request target gets a 414.
     MAX_URI(Unit.BYTES, 8 << 10, 256, 64 << 10),
     /// A larger PUT gets a 413, and a larger response is stored in slices or passed through. The
-    /// limit is at most a quarter of the smallest cache disk.
+    /// limit is at most a quarter of the smallest cache disk, and only that quarter limits a
+    /// response without `Content-Length`.
     MAX_BODY(Unit.BYTES, 256L << 20, 1 << 10, 64L << 30),
     /// An HTTP/2 or HTTP/3 connection may have this many concurrent requests.
     MAX_STREAMS(Unit.COUNT, 100, 1, 10_000),
-    /// This limits the open TCP connections. With 0, memory and `ulimit -n` decide.
+    /// A node keeps at most this many TCP connections open. With 0, memory and `ulimit -n` decide.
     MAX_CONNECTIONS(Unit.COUNT, 0, 0, 1_000_000),
     /// An idle connection stays open this long.
     IDLE_TIMEOUT(Unit.MILLIS, 60_000, 1_000, 3_600_000),

@@ -55,8 +55,8 @@ public final class RouteKey<T> {
 
     private static final List<RouteKey<?>> KEYS = new ArrayList<>();
 
-    /// `origin` names the server that runs your application, or several servers. A site needs one
-    /// unless it has `redirect` or `respond`.
+    /// `origin` names the server that runs your application, or lists up to 32 servers. A site
+    /// needs one unless it has `redirect` or `respond`.
     ///
     /// | form | meaning |
     /// |---|---|
@@ -79,28 +79,33 @@ public final class RouteKey<T> {
     /// In the target, `$1` to `$9` stand for what the wildcards and braces of the route's path
     /// matched, from the left, and earlier ones match as much as possible. `**` stands for the
     /// path's only `**`, or for a site's whole path, and `$$` is a dollar sign. A target with such
-    /// parts also gets the request's query, except for the parameters that it sets itself.
+    /// parts also gets the request's query, except for the parameters that it sets itself. A part
+    /// keeps its percent-encoding and cannot be used in the host name. A request gets a 400 if the
+    /// parts would form a dot segment.
     public static final RouteKey<Redirect> REDIRECT = ofPath("redirect", Redirect::parse);
 
     /// `respond` sends a status and an optional body instead of asking an origin, as in `404` or
-    /// `"200 ok"`.
+    /// `"200 ok"`. Use `headers` to set a `Content-Type` or `Location`.
     public static final RouteKey<FixedResponse> RESPOND =
             string("respond", FixedResponse::parse)
                     .restrictsIf(response -> response.status() >= 400);
 
     /// `rewrite` is the path to request from the origin, written like a redirect's target. The
-    /// response is cached under the public URL. If the origin is also reachable without the
-    /// rewrite, the restrictions on the rewritten path apply as well.
+    /// response is cached under the public URL. The node reverses the rewrite in response headers
+    /// only if it replaces a prefix. If the origin is also reachable without the rewrite, the
+    /// restrictions on the rewritten path apply as well.
     public static final RouteKey<UrlChange> REWRITE =
             ofPath("rewrite", UrlChange::ofRewrite)
                     .shownAs(change -> change.toString().replaceFirst("\\?.*", "?***"))
                     .scope(Scope.OWN_ORIGIN);
 
     /// `preserve-host` sends the visitor's `Host` to the origin, instead of the origin's own name.
+    /// Turn it off for an origin such as a public package registry.
     public static final RouteKey<Boolean> PRESERVE_HOST =
             onOrOff("preserve-host").byDefault(true).scope(Scope.OWN_ORIGIN);
 
-    /// `map-urls` lets the node rewrite [URLs in headers](origin-requests.md#urls-in-headers).
+    /// `map-urls` lets the node rewrite [URLs in headers](origin-requests.md#urls-in-headers). Turn
+    /// it off for an application that knows its public URL.
     public static final RouteKey<Boolean> MAP_URLS =
             onOrOff("map-urls").byDefault(true).scope(Scope.OWN_ORIGIN);
 
@@ -139,9 +144,10 @@ public final class RouteKey<T> {
                     .byDefault(TlsSettings.DEFAULT)
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /// `balance` decides which healthy origin gets a request. `first` keeps the others for
-    /// failover, `url` always sends a URL to the same origin, and `client` does that for an IP
-    /// address or IPv6 /64 network.
+    /// `balance` decides which healthy origin gets a request. `least-requests` picks the one with
+    /// the fewest in progress. `first` keeps the others for failover, `url` always sends a URL to
+    /// the same origin, and `client` does that for an IP address or IPv6 /64 network, which suits
+    /// servers that keep sessions in memory.
     public static final RouteKey<Balance> BALANCE =
             oneOf("balance", Balance.LEAST_REQUESTS).scope(Scope.OWN_ORIGIN);
 
@@ -202,7 +208,8 @@ public final class RouteKey<T> {
     // Route.staticSite supplies the default.
     /// `not-found` is the file to serve in place of a missing one, with status 404. For a
     /// single-page application, write `/index.html 200`. By default, it is `/404.html` for a bucket
-    /// or directory, and `off` otherwise.
+    /// or directory, and `off` otherwise. A site's value does not apply to routes with another
+    /// origin.
     ///
     /// Any value except `off` makes the origin a static site, for which the node responds with the
     /// first of these that exists:
@@ -214,7 +221,8 @@ public final class RouteKey<T> {
     ///
     /// A browser's navigation is a request for a page, and so is another client's request without a
     /// well-known extension. Status 403 counts as missing too. Restrictions on an index page also
-    /// cover its folder's URL, and `/docs` and `/docs.html` share theirs.
+    /// cover its folder's URL, and `/docs` and `/docs.html` share theirs. Purging either `/docs/`
+    /// or `/docs/index.html` removes both.
     ///
     /// A missing or generic `Content-Type` is taken from the extension, except that an HTML, SVG or
     /// XML file that is stored as `application/octet-stream` and requested by name remains a
@@ -225,7 +233,8 @@ public final class RouteKey<T> {
 
     /// `price` is what a gigabyte from the route's origins costs, or a mapping such as `{ gb: 0.12,
     /// million-requests: 20 }`. The default eviction policy keeps the objects that save the most.
-    /// The two prices must not both be 0, and all origins need the same currency.
+    /// The two prices must not both be 0, and an omitted one keeps its default. Origins compete by
+    /// these prices, so they all need the same currency.
     public static final RouteKey<FetchCost> PRICE =
             of("price", PriceSetting::read)
                     .byDefault(FetchCost.DEFAULT)
@@ -298,7 +307,8 @@ public final class RouteKey<T> {
     /// `purge-after` lists up to 64 patterns that identify an edit, and replaces the preset's list.
     /// The first entry that matches a request and its response decides what
     /// [expires](purge.md#purges-by-the-application). Anyone can forge a request, so match a
-    /// response that only an editor can get:
+    /// response that only an editor can get. Many applications use the same status for a saved form
+    /// and for the redirect to their login.
     ///
     /// ```yaml
     /// sites:
@@ -309,7 +319,8 @@ public final class RouteKey<T> {
     /// ```
     ///
     /// An entry needs a `status` from 200 to 399, and can have a route's `path`, `query`, `header`,
-    /// `cookie` and `method`, which defaults to all unsafe methods. `body` matches a field of a
+    /// `cookie` and `method`, which defaults to all unsafe methods. `DELETE` also matches a POST
+    /// that asks for it with `_method` or `X-HTTP-Method-Override`. `body` matches a field of a
     /// URL-encoded form of up to 128 KiB, in its encoded form except for slashes and brackets. A
     /// list means alternatives, but `response-header` requires every header that it names. `unless`
     /// excludes a request as soon as one of its conditions might match, as in a body that the node
@@ -324,7 +335,11 @@ public final class RouteKey<T> {
     /// | `refresh-soon` | Like `expire-soon`, but a preset's pages are served while they are refreshed. |
     /// | `expire-for-guests` | The pages expire only if the writer is signed in. |
     /// | `expire-sparingly` | The same, but after a burst of ten, at most every five minutes. Use it if forged credentials could match. |
-    /// | `verify-editor` | Nothing expires, but the entry's `cookie` exempts its owner's next 100 writes from that limit. |
+    /// | `verify-editor` | Nothing expires, but the entry's `cookie` exempts up to 100 writes in a row from that limit. |
+    ///
+    /// If the writer is signed in, the old copies do not [cover an
+    /// outage](../guides/stale.md#while-the-origin-is-down) either, except under `refresh-soon` or
+    /// a stated `stale-if-error`.
     public static final RouteKey<List<EditPattern>> PURGE_AFTER =
             of("purge-after", EditPattern::read)
                     .byDefault(List.of())
@@ -333,21 +348,22 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /// `purge-on-build` polls the origin, and purges the pages of the routes with this setting when
-    /// it finds a new build. Static files stay for open tabs. The value is an entry such as `{
+    /// it finds a new build. Static files stay for open tabs. The setting holds an entry such as `{
     /// path: /version.txt, body: ".+", every: 30s }`, or up to eight of them. The polls keep an
     /// origin from scaling to zero, unless you `lift` the setting.
     ///
     /// `path` defaults to `/`. `response-header` names the headers that identify a build, and
-    /// `body` has regular expressions that find its ID in the first 4 MiB. The node follows three
-    /// redirects within the host, and reads only responses with status 200 or 404. `every` ranges
-    /// from 2s to 1d and defaults to 5s, and it is multiplied by a tenth of the number of nodes,
-    /// rounded up.
+    /// `body` has regular expressions that find its ID in the first 4 MiB. An entry needs at least
+    /// one of the two. The node follows three redirects within the host, and reads only responses
+    /// with status 200 or 404. `every` ranges from 2s to 1d and defaults to 5s, and is doubled with
+    /// more than 10 nodes, tripled with more than 20, and so on.
     ///
     /// With `then: expire`, the entry polls a feed for content that changes without passing through
     /// the node, and a new version expires the pages as an edit does. `path` is then required, and
-    /// may list eight alternatives, and `every` defaults to 5m. The version comes from a 200
-    /// response or a redirect, but never from an HTML page. A node polls a host once it has fetched
-    /// one of its pages, and at most eight hosts that match a site's wildcard.
+    /// may list eight alternatives, of which the first that shows a version is used. `every`
+    /// defaults to 5m. The version comes from a 200 response or a redirect, but never from an HTML
+    /// page. A node polls a host once it has fetched one of its pages, and at most eight hosts that
+    /// match a site's wildcard.
     public static final RouteKey<List<PollRule>> PURGE_ON_BUILD =
             of("purge-on-build", PollRule::readAll).byDefault(List.of()).scope(Scope.OWN_ORIGIN);
 
@@ -497,7 +513,8 @@ public final class RouteKey<T> {
 
     // The first host of the site, or an empty string if the setting is off.
     /// With `share-hosts: on`, all of a site's hosts share their cached responses, and origin
-    /// requests name the first host. By default, each host is cached separately.
+    /// requests name the first host, so the content must not depend on the host. By default, each
+    /// host is cached separately.
     public static final RouteKey<String> SHARE_HOSTS =
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
@@ -514,6 +531,9 @@ public final class RouteKey<T> {
     /// refreshed, or `off`. By default, this [depends on the preset](../guides/stale.md). The
     /// origin's directive of the same name takes precedence, and `must-revalidate`,
     /// `proxy-revalidate` and `no-cache` prevent it.
+    ///
+    /// Without a preset, only responses other than HTML whose lifetime the node has estimated get a
+    /// window, which lasts seven lifetimes.
     public static final RouteKey<Duration> STALE_WHILE_REVALIDATE =
             string("stale-while-revalidate", RouteKey::staleWindow)
                     .shownAs(window -> window.isZero() ? "off" : Units.formatDuration(window));
@@ -534,9 +554,9 @@ public final class RouteKey<T> {
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 
-    /// `stale-when-partitioned` is how long such a node serves its responses before it fetches them
-    /// again. Purges can stay [pending](purge-guarantee.md#pending-purges) for the longest time
-    /// that any route sets.
+    /// `stale-when-partitioned` is how long a partitioned node serves its responses before it
+    /// fetches them again. Purges can stay [pending](purge-guarantee.md#pending-purges) for the
+    /// longest time that any route sets.
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
@@ -592,12 +612,13 @@ public final class RouteKey<T> {
                     .addingUp(Match.LITERAL);
 
     // Combination decides which origins receive the values.
-    /// `request-headers` does the same for requests to the origin, as in `{ X-Real-IP: $remote_addr
-    /// }`. The cache ignores a value that is replaced or removed, so with `{ Cookie: "" }`, all
-    /// visitors get the same pages.
+    /// `request-headers` works like `headers` for requests to the origin, except that it has no
+    /// statuses, as in `{ X-Real-IP: $remote_addr }`. The cache ignores a value that is replaced or
+    /// removed, so with `{ Cookie: "" }`, all visitors get the same pages.
     ///
     /// Both settings accept these nginx variables, and `$$` for a dollar sign. An empty result
-    /// removes the header.
+    /// removes the header. If a response header is built from a request header, that header is
+    /// added to `Vary`.
     ///
     /// | variables | effect in `request-headers` |
     /// |---|---|
@@ -616,7 +637,8 @@ public final class RouteKey<T> {
             RouteKey.<Map<String, ErrorPage>>of("error-page", RouteKey::errorPages)
                     .byDefault(Map.of());
 
-    /// `intercept-errors` lets the error pages replace the origin's errors too.
+    /// `intercept-errors` lets an `error-page` replace the origin's responses with a matching
+    /// status too.
     public static final RouteKey<Boolean> INTERCEPT_ERRORS =
             onOrOff("intercept-errors").byDefault(false);
 
