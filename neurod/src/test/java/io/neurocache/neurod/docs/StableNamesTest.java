@@ -95,7 +95,8 @@ class StableNamesTest {
     /** Returns the names that are formatted as code in the tables of stability.md. */
     private static Set<String> promisedNames() throws IOException {
         Set<String> promised = new TreeSet<>();
-        String page = Files.readString(REFERENCE.resolve("stability.md"));
+        // The tables of formats, which FormatsIT checks, promise nothing.
+        String page = Files.readString(REFERENCE.resolve("stability.md")).split("\n## Formats\n", 2)[0];
         for (String table : find("(?m)((?:^\\|.*\n)+)", page)) {
             List<List<String>> rows = table.lines().map(row -> find("\\|([^|]+)", row)).toList();
             for (List<String> row : rows) {
