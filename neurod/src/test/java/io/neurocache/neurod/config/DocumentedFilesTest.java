@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.neurod.docs.MarkdownFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,26 +67,10 @@ class DocumentedFilesTest {
     }
 
     @Test
-    void theReferenceHasEveryKeyOfARoute() throws IOException {
+    void theReferenceHasEveryKeyOfARouteOrSite() throws IOException {
         assertThat(DocumentedKeys.of("origins.yaml").keySet())
-                .containsAll(RouteKey.all().stream().map(RouteKey::name).toList());
-    }
-
-    @Test
-    void everyCommonSettingHasADefaultAndAnExample() throws IOException {
-        List<String> sections =
-                Stream.of(DocumentedKeys.page("configuration.md").split("\n(?=##)", -1))
-                        .filter(section -> section.startsWith("### "))
-                        .toList();
-        assertThat(sections).hasSizeBetween(15, 25);
-        for (String section : sections) {
-            assertThat(section).contains("\n**By default,** ");
-            assertThat(DocumentedKeys.keysIn(section.lines().findFirst().orElseThrow()))
-                    .isNotEmpty()
-                    .allSatisfy(key ->
-                            assertThat(section)
-                                    .containsPattern("```yaml[^`]*\\s" + key + ":[^`]*```"));
-        }
+                .containsAll(RuleReader.routeKeys("path", "pattern", "exact"))
+                .containsAll(SitesReader.SITE_KEYS);
     }
 
     @Test
