@@ -148,7 +148,7 @@ class Recorder {
         }
     }
 
-    /** Returns the recording (docs/reference/events.md). */
+    /** Returns the recording (docs/reference/monitoring.md#events). */
     async end() {
         clearInterval(this.#timer);
         this.#stop.abort();

@@ -10,7 +10,7 @@ export interface Recording {
 
 export type ReadOutcome = { ok: true; recording: Recording } | { ok: false; error: string };
 
-/** Writes a header line and one JSON line per event, as described in docs/reference/events.md. */
+/** Writes a header line and one JSON line per event, as described in docs/reference/monitoring.md#events. */
 export function writeRecording(
     events: readonly WireEvent[],
     node: number,

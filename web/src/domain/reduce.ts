@@ -14,7 +14,7 @@ import {
 
 /**
  * The period that one append event summarizes: 250 ms if entries were sent, and one second if only
- * heartbeats were sent (see docs/reference/events.md).
+ * heartbeats were sent (see docs/reference/monitoring.md#events).
  */
 const ENTRIES_SECONDS = 0.25;
 const HEARTBEAT_SECONDS = 1;

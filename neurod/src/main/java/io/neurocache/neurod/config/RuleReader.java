@@ -38,7 +38,7 @@ final class RuleReader {
     ///
     /// With only a `NAME`, any value matches. In values, and in the names of cookies and
     /// parameters, `*` matches any text. In GET and HEAD requests, `cookie: "*"` ignores [known
-    /// harmless cookies](sharing.md#credentials). Requests that match a header, cookie, query or
+    /// harmless cookies](caching.md#credentials). Requests that match a header, cookie, query or
     /// client condition are cached separately, unless the route sets or lifts only access keys,
     /// `headers` or `name`. The conditions `host`, `header`, `cookie` and `query` take one value
     /// each, so use several routes, or alternatives such as `User-Agent=*{GPTBot,ClaudeBot}*`.

@@ -161,21 +161,21 @@ public final class RouteKey<T> {
 
     // The value 0 means that there is no limit.
     /// `max-requests` limits the requests from each node that an origin works on at once. The
-    /// others [wait in a queue](fair-shares.md#the-queue-for-max-requests). By default, there is no
+    /// others [wait in a queue](limits.md#the-queue-for-max-requests). By default, there is no
     /// limit, and routes without the setting are not counted.
     public static final RouteKey<Integer> MAX_REQUESTS =
             string("max-requests", text -> number(text, 1_000_000))
                     .byDefault(0)
                     .scope(Scope.OWN_ORIGIN);
 
-    /// `shield` is the [zone](../guides/regions.md#the-shield) that fetches from the origin for all
+    /// `shield` is the [zone](../guides/cluster.md#the-shield) that fetches from the origin for all
     /// other zones.
     public static final RouteKey<String> SHIELD =
             string("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
                     .byDefault(Zones.OFF)
                     .scope(Scope.OWN_ORIGIN);
 
-    /// `http2` decides whether the node speaks [HTTP/2](origin-connections.md#http2) to the origin.
+    /// `http2` decides whether the node speaks [HTTP/2](origin-requests.md#http2) to the origin.
     /// By default, it does so only for gRPC, because a slow client can delay others on the same
     /// connection.
     public static final RouteKey<Http2> HTTP2 =
@@ -194,7 +194,7 @@ public final class RouteKey<T> {
             duration("response-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(30));
 
     /// `restart-timeout` is how long requests [wait for a restarting
-    /// origin](origin-connections.md#restarting-origins).
+    /// origin](origin-requests.md#restarting-origins).
     public static final RouteKey<Duration> RESTART_TIMEOUT =
             duration("restart-timeout", "0s", "30s").byDefault(Duration.ofSeconds(10));
 
@@ -276,7 +276,7 @@ public final class RouteKey<T> {
             RouteKey.<ForwardAuth>of("forward-auth", ForwardAuth::read).addingUp(Match.POSSIBLE);
 
     /// `signed-urls` lists up to eight keys of at least 16 characters. The route then accepts only
-    /// GET and HEAD requests for [files](../guides/links.md) or [folders](access.md#folder-tokens)
+    /// GET and HEAD requests for [files](../guides/recipes.md#links-that-expire) or [folders](access.md#folder-tokens)
     /// that are signed with one of them.
     public static final RouteKey<SignedUrls> SIGNED_URLS =
             of("signed-urls", SignedUrls::read).addingUp(Match.POSSIBLE);
@@ -297,7 +297,7 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /// `purge-from` has the addresses or ranges that may send [`PURGE` and `BAN`
-    /// requests](purge-clients.md#purge-and-ban) to a site. Their purges by tag can also remove
+    /// requests](purge.md#purge-and-ban) to a site. Their purges by tag can also remove
     /// other sites' responses.
     public static final RouteKey<List<AddressRange>> PURGE_FROM =
             list("purge-from", 64, AddressRange::parse)
@@ -394,7 +394,7 @@ public final class RouteKey<T> {
                             lifetimes -> lifetimes.values().stream().allMatch(Duration::isZero));
 
     /// `default-ttl` is the lifetime of a response that specifies none. By default, it comes from
-    /// the preset, or is [estimated](sharing.md#guesses) from `Last-Modified`, which `0s` prevents.
+    /// the preset, or is [estimated](caching.md#guesses) from `Last-Modified`, which `0s` prevents.
     /// Under a preset with a lifetime for pages, it [changes only that
     /// lifetime](../guides/stale.md#change-the-times).
     public static final RouteKey<Duration> DEFAULT_TTL =
@@ -438,7 +438,7 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /// `ignore-forms` has patterns for the `action` of forms that work without a session. Such a
-    /// form does not [keep its page out of the cache](sharing.md#cookies-and-forms), unless it has
+    /// form does not [keep its page out of the cache](caching.md#cookies-and-forms), unless it has
     /// a password field.
     public static final RouteKey<List<Glob>> IGNORE_FORMS =
             names("ignore-forms", 64, Glob::of, NameKind.PATH)
@@ -447,7 +447,7 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /// `ignore-random` has the words that precede values which may [differ between two
-    /// renders](sharing.md#pages) of a shared page, such as `data-request-id`. All guests then get
+    /// renders](caching.md#pages) of a shared page, such as `data-request-id`. All guests then get
     /// the same value, so never list a session. If you list a CSRF token, the forms that need it
     /// fail for guests.
     ///
@@ -493,7 +493,7 @@ public final class RouteKey<T> {
     /// `must-revalidate`.
     ///
     /// A response that is cacheable only because of this setting is stored only if its request had
-    /// no [credentials](sharing.md#credentials), and never with its `Set-Cookie`.
+    /// no [credentials](caching.md#credentials), and never with its `Set-Cookie`.
     public static final RouteKey<List<Directive>> IGNORE_CACHE_CONTROL =
             of("ignore-cache-control", RouteKey::ignored)
                     .byDefault(List.of())
@@ -519,7 +519,7 @@ public final class RouteKey<T> {
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
     // SiteDefaults turns this on for sites.
-    /// `compress` lets the node [compress responses](compression.md). By default, it is on for
+    /// `compress` lets the node [compress responses](caching.md#compression). By default, it is on for
     /// sites, and off under `origins`.
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 
@@ -549,13 +549,13 @@ public final class RouteKey<T> {
     public static final RouteKey<Boolean> SHOW_MAINTENANCE =
             onOrOff("show-maintenance").byDefault(false);
 
-    /// `when-partitioned` decides whether a [partitioned node](peers.md#partitioned-nodes) whose
+    /// `when-partitioned` decides whether a [partitioned node](cluster.md#partitioned-nodes) whose
     /// lease has expired serves cached responses or returns 503. Uploads get a 503 in either case.
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 
     /// `stale-when-partitioned` is how long a partitioned node serves its responses before it
-    /// fetches them again. Purges can stay [pending](purge-guarantee.md#pending-purges) for the
+    /// fetches them again. Purges can stay [pending](purge.md#pending-purges) for the
     /// longest time that any route sets.
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
@@ -576,7 +576,7 @@ public final class RouteKey<T> {
     /// requested pages. `read-ahead` adds the next URLs of a sequence to whatever else applies, and
     /// can be combined, as in `[on, read-ahead]`.
     ///
-    /// A page with a [guessed lifetime](sharing.md#guesses) might perform an action, so it is
+    /// A page with a [guessed lifetime](caching.md#guesses) might perform an action, so it is
     /// prefetched only if you or its preset set this key. Objects behind an access rule other than
     /// `deny` are not prefetched, except by read-ahead within a signed folder.
     public static final RouteKey<Prefetch> PREFETCH =

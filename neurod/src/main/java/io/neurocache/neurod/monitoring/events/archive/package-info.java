@@ -1,6 +1,6 @@
 /**
  * Keeps a 90-day history of incidents, purges, deployments, configuration changes and cluster
- * changes. See docs/reference/events.md for the API.
+ * changes. See docs/reference/monitoring.md#events for the API.
  *
  * <p>Each node writes reports about what it observes, and copies the reports of the other nodes.
  * Reports are not replicated through Raft, because incidents must be recorded even when the cluster

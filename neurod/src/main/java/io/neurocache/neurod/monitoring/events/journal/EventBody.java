@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The type-specific content of an event. Each implementing record defines the JSON format of one
- * event type, and docs/reference/events.md explains its fields. Bodies are shared between threads,
+ * event type, and docs/reference/monitoring.md#events explains its fields. Bodies are shared between threads,
  * so their lists, arrays and JSON trees must not be modified.
  */
 public sealed interface EventBody {
