@@ -548,7 +548,7 @@ public enum Reason {
 
     // The configuration or the state of the cache decides.
     CACHE_OFF(
-            incidental(ROUTE).see("configuration.md#preset"),
+            incidental(ROUTE).see("settings.md#preset"),
             "{A rule|The rule for $} bypasses the cache",
             "It has \"cache: off\", which is correct for admin pages, carts and other personal"
                     + " pages.",
