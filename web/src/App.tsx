@@ -1,4 +1,4 @@
-import { Suspense, useEffect, useState } from "react";
+import { Suspense, useEffect, useRef, useState } from "react";
 import { Banners } from "./components/Banners";
 import { ErrorBoundary } from "./components/ErrorBoundary";
 import { Header } from "./components/Header";
@@ -6,8 +6,8 @@ import { Loading } from "./components/PanelState";
 import { ShortcutHelp } from "./components/ShortcutHelp";
 import { Timeline } from "./components/Timeline";
 import { HomeScreen } from "./screens/HomeScreen";
-import { KeyPage, PAGES } from "./screens/pages";
-import { keyOf, SCREENS, screenPath } from "./screens/screens";
+import { ObjectPage, PAGES } from "./screens/pages";
+import { OBJECT_PATH, SCREENS, screenPath } from "./screens/screens";
 import { useDashboard, useLocation } from "./store/hooks";
 import { useKeyboard } from "./store/keyboard";
 import { useTimeInUrl } from "./store/timeInUrl";
@@ -18,6 +18,7 @@ export function App() {
     const [isHelpOpen, setHelpOpen] = useState(false);
     useKeyboard(dashboard, () => setHelpOpen(true));
     useTimeInUrl(dashboard);
+    const main = useFocusAfterLink(path);
     const theme = query.get("theme");
     useEffect(() => {
         if (theme === "light" || theme === "dark") document.documentElement.dataset.theme = theme;
@@ -30,7 +31,7 @@ export function App() {
             </a>
             <Header onHelp={() => setHelpOpen(true)} />
             <Banners />
-            <main className="main" id="main" tabIndex={-1}>
+            <main ref={main} className="main" id="main" tabIndex={-1}>
                 <ErrorBoundary what="screen" key={path}>
                     <Suspense fallback={<Loading what="Loading the page" />}>
                         <Screen path={path} />
@@ -43,13 +44,27 @@ export function App() {
     );
 }
 
+/** Gives the focus to the new screen if the link that had it has disappeared with the old one. */
+function useFocusAfterLink(path: string) {
+    const main = useRef<HTMLElement>(null);
+    const previous = useRef(path);
+    useEffect(() => {
+        if (previous.current !== path && document.activeElement === document.body) {
+            main.current?.focus({ preventScroll: true });
+        }
+        previous.current = path;
+    }, [path]);
+    return main;
+}
+
 function Screen({ path }: { path: string }) {
-    const key = keyOf(path);
+    const { query } = useLocation();
+    const object = (path === OBJECT_PATH && query.get("url")) || null;
     const name = SCREENS.find((screen) => screen.path === screenPath(path))?.name;
     useEffect(() => {
-        document.title = `${key ?? name ?? "Not found"} · NeuroCache`;
-    }, [key, name]);
-    if (key !== null) return <KeyPage name={key} />;
+        document.title = `${object ?? name ?? "Not found"} · NeuroCache`;
+    }, [object, name]);
+    if (object !== null) return <ObjectPage key={object} name={object} />;
     if (path === "/") return <HomeScreen />;
     if (name === undefined) {
         return (

@@ -8,8 +8,9 @@ export function button(within, name) {
     return within.getByRole("button", { name, exact: true });
 }
 
-export function keyPath(key) {
-    return `/ui/cache/key/${encodeURIComponent(key)}`;
+/** Returns the path of an object's page. The name is a URL or /cache/KEY. */
+export function keyPath(name) {
+    return `/ui/cache/object?url=${encodeURIComponent(name)}`;
 }
 
 /** Locates the node that the cluster graph marks as the leader. */

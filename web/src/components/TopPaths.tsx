@@ -30,7 +30,7 @@ export function TopPaths({ top, by }: { top: PolledTraffic; by: "requests" | "er
             <ol className="hot">
                 {paths.map((path, i) => (
                     <li key={path.name}>
-                        <Link href={linkTo("/explain", explainQuery(path.name))}>
+                        <Link href={linkTo("/explain", explainQuery(path.example))}>
                             <code title={path.name}>{labels[i]}</code>
                             <span>{perSecond(path.requests / Math.max(1, seconds))}</span>
                             <span className={isErrors ? "bad" : ""}>

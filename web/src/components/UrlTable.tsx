@@ -1,7 +1,8 @@
+import { useEffect, useState } from "react";
 import { isObject } from "../api/wire";
-import { bytes, count, freshness, nodeName } from "../domain/format";
-import { type CachedObject, readObjects } from "../domain/objects";
-import { urlMatches } from "../domain/routes";
+import { bytes, count, nodeName } from "../domain/format";
+import { isConditional, nameOf } from "../domain/objectName";
+import { type CachedObject, describeLifetime, readObjects } from "../domain/objects";
 import { explainQuery } from "../screens/screens";
 import { useDisplayedTime, useIsPresent, useLocation, useResource } from "../store/hooks";
 import { linkTo, replaceQuery } from "../store/location";
@@ -13,21 +14,21 @@ import { TableScroll } from "./TableScroll";
 const REFRESH_MS = 5_000;
 const LISTED = 20;
 
-/**
- * Lists the cluster's most requested objects, with a search box that supports `*` as a wildcard.
- */
+// A search makes every node read all of its keys, so it waits for a pause in the typing and is
+// seldom repeated.
+const TYPING_MS = 300;
+const SEARCH_REFRESH_MS = 30_000;
+
+/** Lists the cluster's most requested objects, with a box that searches all stored objects. */
 export function UrlTable() {
     const isPresent = useIsPresent();
-    const top = useResource(isPresent ? "/admin/top?limit=200" : null, REFRESH_MS);
-    const search = useLocation().query.get("q") ?? "";
+    const typed = useLocation().query.get("q") ?? "";
+    const [search, setSearch] = useState(typed.trim());
+    useEffect(() => {
+        const timer = setTimeout(() => setSearch(typed.trim()), TYPING_MS);
+        return () => clearTimeout(timer);
+    }, [typed]);
     if (!isPresent) return <OnlyLive />;
-    if (!isObject(top.data))
-        return top.failure === null ? (
-            <Loading what="Loading the objects" />
-        ) : (
-            <Failed what="the objects" failure={top.failure} />
-        );
-    const found = readObjects(top.data).filter(({ key }) => urlMatches(search, key));
     return (
         <>
             <label className="search">
@@ -36,14 +37,44 @@ export function UrlTable() {
                 <input
                     type="search"
                     data-filter=""
-                    placeholder="Search URLs, e.g. /product/*"
-                    value={search}
+                    placeholder="Search all stored URLs, e.g. /product/*"
+                    value={typed}
                     onChange={(event) => replaceQuery({ q: event.target.value })}
                 />
             </label>
-            {found.length === 0 ? (
-                <NoResult search={search} />
-            ) : (
+            <Results key={search} search={search} />
+        </>
+    );
+}
+
+function Results({ search }: { search: string }) {
+    const { data, failure } = useResource(
+        `/admin/top?${new URLSearchParams({ limit: String(LISTED + 1), search })}`,
+        search === "" ? REFRESH_MS : SEARCH_REFRESH_MS,
+    );
+    if (failure?.status === 400) return <p className="calm">{failure.message}</p>;
+    if (!isObject(data)) {
+        return failure === null ? (
+            <Loading what="Loading the objects" />
+        ) : (
+            <Failed what="the objects" failure={failure} />
+        );
+    }
+    const found = readObjects(data);
+    return (
+        <>
+            {found.length === 0 ? <NoResult search={search} /> : <Table found={found.slice(0, LISTED)} />}
+            {search === "" ? null : found.length > LISTED ? (
+                <p className="calm">More objects match. Enter more of the URL to see them.</p>
+            ) : data.complete ? null : (
+                <p className="calm">Not all nodes finished the search, so more objects may match.</p>
+            )}
+        </>
+    );
+}
+
+function Table({ found }: { found: readonly CachedObject[] }) {
+    return (
                 <TableScroll label="URLs table">
                     <table className="urls">
                         <thead>
@@ -58,18 +89,16 @@ export function UrlTable() {
                                 <th scope="col" className="wide-only">
                                     Nodes
                                 </th>
-                                <th scope="col"> State</th>
+                                <th scope="col">State</th>
                             </tr>
                         </thead>
                         <tbody>
-                            {found.slice(0, LISTED).map((row) => (
+                            {found.map((row) => (
                                 <UrlRow key={row.key} object={row} />
                             ))}
                         </tbody>
                     </table>
                 </TableScroll>
-            )}
-        </>
     );
 }
 
@@ -77,34 +106,40 @@ function NoResult({ search }: { search: string }) {
     if (search === "") {
         return <p className="calm">Objects appear here after their first hits.</p>;
     }
+    const isUrl = /^(\/|https?:\/\/)[^*]*$/i.test(search);
     return (
         <p className="calm">
-            No listed object matches “{search}”.{" "}
-            <Link href={linkTo("/explain", explainQuery(search))}>Explain it</Link> to find out
-            whether it can be cached.
+            No stored object was found for “{search}”.{" "}
+            {isUrl ? (
+                <>
+                    <Link href={linkTo("/explain", { url: search })}>Explain it</Link> to find out
+                    whether it can be cached.
+                </>
+            ) : null}
         </p>
     );
 }
 
-function UrlRow({ object: { key, requests, size, edges, expiresAt } }: { object: CachedObject }) {
+function UrlRow({ object }: { object: CachedObject }) {
     const now = useDisplayedTime();
-    const scheme = /^https:\/\//.exec(key)?.[0] ?? "";
+    const name = nameOf(object.key);
+    const scheme = /^https:\/\//.exec(name)?.[0] ?? "";
     return (
         <tr>
             <th scope="row" className="url">
-                <Link href={linkTo("/explain", explainQuery(key))} title={key}>
+                <Link href={linkTo("/explain", explainQuery(object.key))} title={name}>
                     <code>
                         <span className="wide-only">{scheme}</span>
-                        {key.slice(scheme.length)}
+                        {name.slice(scheme.length)}
                     </code>
                 </Link>
+                {object.isUpload ? <small> upload</small> : null}
+                {isConditional(object.key) ? <small> for some requests</small> : null}
             </th>
-            <td className="number">{count(requests)}</td>
-            <td className="number wide-only">{bytes(size)}</td>
-            <td className="wide-only">{edges.map(nodeName).join(", ")}</td>
-            <td className="no-break">
-                {expiresAt === null ? "stored" : freshness(expiresAt - now)}
-            </td>
+            <td className="number">{count(object.requests)}</td>
+            <td className="number wide-only">{bytes(object.size)}</td>
+            <td className="wide-only">{object.edges.map(nodeName).join(", ")}</td>
+            <td className="no-break">{describeLifetime(object, now)}</td>
         </tr>
     );
 }

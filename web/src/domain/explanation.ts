@@ -8,6 +8,7 @@ export type RequestOutcome = (typeof OUTCOMES)[number];
 export interface Explanation {
     key: string;
     verdict: "cached" | "not-cached" | "failing" | "unknown";
+    isUpload: boolean;
     title: string;
     text: string;
     change: { text: string; line: string; place: string };
@@ -50,6 +51,7 @@ export function readExplanation(value: unknown): Explanation | null {
             verdict === "cached" || verdict === "not-cached" || verdict === "failing"
                 ? verdict
                 : "unknown",
+        isUpload: text(value, "code") === "put",
         title: text(value, "title"),
         text: text(value, "text"),
         change: {

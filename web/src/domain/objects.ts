@@ -1,35 +1,29 @@
 import { isObject } from "../api/wire";
-import { bytes, count } from "./format";
+import { bytes, count, counted, freshness, NO_DATA } from "./format";
 
 /** A cached object (GET /admin/top and /admin/object). */
 export interface CachedObject {
     key: string;
     size: number | null;
     requests: number | null;
-    /**
-     * When the object becomes stale, in milliseconds since the epoch, or null if it never does or
-     * the time is unknown.
-     */
+    /** When the object becomes stale, in milliseconds since the epoch. */
     expiresAt: number | null;
     edges: readonly number[];
     hash: string;
+    /** Whether a client stored the object with PUT, so that no origin can supply it again. */
+    isUpload: boolean;
 }
 
 /**
- * Converts a cache key to the form used in purge events. The scheme is removed from URLs because a
- * purge matches both http and https.
+ * HTTP's longest lifetime of 2^31 seconds stands for "forever" (RFC 9111, section 1.2.2). Uploads
+ * have it by default. The limit is half of that, because the remaining time keeps shrinking.
  */
-export function purgeName(key: string): string {
-    return key.replace(/^https?:(?=\/\/)/i, "");
-}
+const FOREVER_MS = 2 ** 30 * 1000;
 
-/**
- * Returns the part of a key before the first redacted secret, or null if nothing was redacted. A
- * redacted key does not identify an object, so actions have to use this prefix instead.
- */
-export function visiblePrefix(key: string): string | null {
-    const hidden = key.indexOf("REDACTED");
-    return hidden < 0 ? null : key.slice(0, hidden);
+/** Describes how long an object stays fresh. */
+export function describeLifetime({ expiresAt }: CachedObject, now: number): string {
+    if (expiresAt === null) return NO_DATA;
+    return expiresAt - now > FOREVER_MS ? "does not expire" : freshness(expiresAt - now);
 }
 
 function numberOrNull(value: unknown): number | null {
@@ -46,6 +40,7 @@ export function readObject(value: unknown): CachedObject | null {
         expiresAt: numberOrNull(value.expires_ms),
         edges: edges.filter((edge) => typeof edge === "number"),
         hash: typeof value.hash === "string" ? value.hash : "",
+        isUpload: value.upload === true,
     };
 }
 
@@ -54,6 +49,12 @@ export function readObjects(value: Readonly<Record<string, unknown>>): CachedObj
     const objects = list.map(readObject).filter((object) => object !== null);
     // Remove duplicates, which occur when keys differ only in their redacted parts.
     return objects.filter((object, at) => objects.findIndex((o) => o.key === object.key) === at);
+}
+
+/** Returns the nodes that did not reply to a search. */
+export function readMissingNodes(value: unknown): number[] {
+    const nodes = isObject(value) && Array.isArray(value.missing_nodes) ? value.missing_nodes : [];
+    return nodes.filter((node) => typeof node === "number");
 }
 
 /** The copy of an object that is stored on the node serving the dashboard. */
@@ -102,7 +103,12 @@ export function describeRemoval(value: unknown): string {
     const about = value.complete === true ? "about" : "at least";
     const what = `${count(objects)} ${objects === 1 ? "object" : "objects"}`;
     const where = `${edges} ${edges === 1 ? "node" : "nodes"}`;
-    return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.${missing}`;
+    return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.${describeUploads(value)}${missing}`;
+}
+
+function describeUploads({ uploads }: Readonly<Record<string, unknown>>): string {
+    if (typeof uploads !== "number" || uploads === 0) return "";
+    return ` This deletes ${counted(uploads, "upload")}, which no origin can supply again.`;
 }
 
 /**

@@ -17,20 +17,6 @@ export function globMatches(pattern: string, key: string): boolean {
 }
 
 /**
- * Returns whether a URL contains the search text, ignoring case. A `*` in the search text is a
- * wildcard.
- */
-export function urlMatches(search: string, url: string): boolean {
-    const parts = search.trim().toLowerCase().split("*");
-    let from = 0;
-    return parts.every((part) => {
-        const at = url.toLowerCase().indexOf(part, from);
-        from = at + part.length;
-        return at >= 0;
-    });
-}
-
-/**
  * Matches a URL key, capturing the host without the port and the path without the leading slash.
  */
 const PAGE = /^https?:\/\/([^/:]+)[^/]*\/([^?]*)/;

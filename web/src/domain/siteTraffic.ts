@@ -16,6 +16,8 @@ interface Counts {
 export interface TopEntry extends Counts {
     name: string;
     origin_ms: number;
+    /** For a path, the URL with its query that accounts for most of the row. */
+    example: string;
 }
 
 /** The totals for a site. Here, `origin` counts every request that the site's origins received. */

@@ -5,9 +5,9 @@ import { addressed } from "./commands";
 import { describeEvent } from "./describeEvent";
 import { matches } from "./filter";
 import { findIdlePeriods } from "./importance";
-import { describePending, describeRemoval, purgeName } from "./objects";
+import { describePending, describeRemoval } from "./objects";
 import { readRecording, writeRecording } from "./recording";
-import { globMatches, originOf, urlMatches } from "./routes";
+import { globMatches, originOf } from "./routes";
 import { shellQuote } from "./shellQuote";
 import { EMPTY_STATE, unknownNode } from "./state";
 
@@ -106,9 +106,7 @@ test("shell arguments are quoted if necessary", () => {
     expect(shellQuote("")).toBe("''");
 });
 
-test("purge events name a URL without its scheme", () => {
-    expect(purgeName("https://shop.example/a")).toBe("//shop.example/a");
-    expect(purgeName("http-notes")).toBe("http-notes");
+test("the command for a purge has the whole URL", () => {
     expect(purge("key", "https://shop.example/a").command).toBe(
         "neuroctl cache purge https://shop.example/a",
     );
@@ -131,14 +129,6 @@ test("an incomplete count is a minimum, and a missing one is unknown", () => {
     for (const nothing of [null, {}, { objects: "3" }]) {
         expect(describeRemoval(nothing)).toMatch(/is unknown/);
     }
-});
-
-test("the search matches a part of a URL, with * for anything", () => {
-    const url = "https://shop.example/product/Lamp?v=1";
-    for (const found of ["", "lamp", "/product/*", "shop*v=1"]) {
-        expect(urlMatches(found, url)).toBe(true);
-    }
-    for (const other of ["/sale", "lamp*product"]) expect(urlMatches(other, url)).toBe(false);
 });
 
 test("commands name the loopback address instead of the dashboard's host under localhost", () => {

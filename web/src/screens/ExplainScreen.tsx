@@ -1,4 +1,4 @@
-import { type FormEvent, useState } from "react";
+import { type FormEvent, useEffect, useState } from "react";
 import { CopyButton } from "../components/CopyButton";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading } from "../components/PanelState";
@@ -10,12 +10,13 @@ import {
     readExplanation,
 } from "../domain/explanation";
 import { ago, bytes, count, nodeName } from "../domain/format";
+import { isTruncated, nameOf, visiblePrefix } from "../domain/objectName";
 import { shortOrigin } from "../domain/routes";
 import { shortNames } from "../domain/siteTraffic";
 import { useDisplayedTime, useLocation, useResource, useView } from "../store/hooks";
 import { linkTo, navigate } from "../store/location";
 import { useSiteTraffic } from "../store/siteTraffic";
-import { explainQuery, keyPath } from "./screens";
+import { explainQuery, OBJECT_PATH } from "./screens";
 import "../styles/explain.css";
 
 const REFRESH_MS = 3_000;
@@ -40,7 +41,7 @@ export function ExplainScreen() {
     const url = useLocation().query.get("url") ?? "";
     return (
         <>
-            <Question key={url} url={url} />
+            <Question url={url} />
             {url === "" ? null : <Answer url={url} />}
         </>
     );
@@ -48,6 +49,8 @@ export function ExplainScreen() {
 
 function Question({ url }: { url: string }) {
     const [text, setText] = useState(url);
+    // The form stays in place when the URL changes, so that it keeps the focus.
+    useEffect(() => setText(url), [url]);
     const onSubmit = (event: FormEvent) => {
         event.preventDefault();
         if (text.trim() !== "") navigate(linkTo("/explain", { url: text.trim() }));
@@ -85,8 +88,8 @@ function Examples() {
     return (
         <p>
             Try
-            {paths.map(({ name }, i) => (
-                <Link key={name} href={linkTo("/explain", explainQuery(name))}>
+            {paths.map(({ name, example }, i) => (
+                <Link key={name} href={linkTo("/explain", explainQuery(example))}>
                     {labels[i]}
                 </Link>
             ))}
@@ -107,6 +110,10 @@ function Answer({ url }: { url: string }) {
     if (failure !== null && explanation === null)
         return <Failed what="the explanation" failure={failure} />;
     if (isLoading || explanation === null) return <Loading what="Loading the explanation" />;
+    const name = nameOf(explanation.key);
+    if (explanation.verdict === "unknown" && (visiblePrefix(name) !== null || isTruncated(name))) {
+        return <Incomplete name={name} />;
+    }
     return (
         <>
             <section className="verdict">
@@ -115,9 +122,9 @@ function Answer({ url }: { url: string }) {
                     {explanation.title}
                 </h2>
                 <p>{explanation.text}</p>
-                {explanation.key === url ? null : <code>{explanation.key}</code>}
+                {name === url ? null : <code>{name}</code>}
             </section>
-            <Chain explanation={explanation} />
+            {explanation.isUpload ? <Holders edges={explanation.edges} /> : <Chain explanation={explanation} />}
             <div className="answer">
                 <Change change={explanation.change} />
                 <LastResponse explanation={explanation} />
@@ -125,13 +132,47 @@ function Answer({ url }: { url: string }) {
                 <Rules rules={explanation.rules} />
             </div>
             <Requests outcomes={explanation.outcomes} />
-            <p className="more">
-                <Link href={linkTo(keyPath(explanation.key))}>
-                    Purge, prefetch or view past events
-                </Link>
-            </p>
+            <ObjectLink name={name} />
         </>
     );
+}
+
+/** Takes the place of "No request yet" for a URL that no visitor has sent in this form. */
+function Incomplete({ name }: { name: string }) {
+    const isCut = isTruncated(name);
+    return (
+        <>
+            <section className="verdict">
+                <h2>
+                    <StatusSign tone="unknown" />
+                    This URL is incomplete
+                </h2>
+                <p>
+                    {isCut
+                        ? "The lists shorten long URLs, and this node does not know the rest of this one. Enter the whole URL above."
+                        : "The dashboard hides values that may be secret. Replace REDACTED above with the value that visitors send."}
+                </p>
+            </section>
+            {isCut ? null : <ObjectLink name={name} />}
+        </>
+    );
+}
+
+function ObjectLink({ name }: { name: string }) {
+    return (
+        <p className="more">
+            <Link href={linkTo(OBJECT_PATH, { url: name })}>Copies, past events and actions</Link>
+        </p>
+    );
+}
+
+/** Stands in for the chain, because an upload has no route and no origin. */
+function Holders({ edges }: Pick<Explanation, "edges">) {
+    return <p className="holders">It is stored on {holdersOf(edges).join(", ")}.</p>;
+}
+
+function holdersOf(edges: Explanation["edges"]): string[] {
+    return edges.filter((edge) => edge.stored).map((edge) => nodeName(edge.id));
 }
 
 interface Step {
@@ -211,7 +252,7 @@ function headerStep({ decidedBy }: Explanation): Step {
 }
 
 function storedStep({ stored, edges }: Explanation): Step {
-    const holders = edges.filter((edge) => edge.stored).map((edge) => nodeName(edge.id));
+    const holders = holdersOf(edges);
     return {
         label: "Stored",
         value: holders.length > 0 ? "Yes" : "No",

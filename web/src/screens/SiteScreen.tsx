@@ -354,13 +354,13 @@ function Lists({ traffic, by }: { traffic: SiteTraffic; by: Measure }) {
             entries={traffic[list]}
             by={by}
             total={total}
-            label={({ name }, i) => (
+            label={({ name, example }, i) => (
                 <>
                     <Link href={filtered(query, filter, name)} title={name}>
                         {list === "paths" ? <code>{paths[i]}</code> : textOf(list, name)}
                     </Link>
                     {list === "paths" ? (
-                        <Link href={linkTo("/explain", explainQuery(name))}>
+                        <Link href={linkTo("/explain", explainQuery(example))}>
                             Explain<span className="visually-hidden"> {paths[i]}</span>
                         </Link>
                     ) : null}

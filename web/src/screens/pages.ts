@@ -21,4 +21,6 @@ export const PAGES: Readonly<Record<ScreenName, ComponentType>> = {
     Events: onDemand(async () => (await import("./EventsScreen")).EventsScreen),
 };
 
-export const KeyPage = lazy(async () => ({ default: (await import("./KeyScreen")).KeyScreen }));
+export const ObjectPage = lazy(async () => ({
+    default: (await import("./ObjectScreen")).ObjectScreen,
+}));

@@ -1,3 +1,5 @@
+import { nameOf } from "../domain/objectName";
+
 /** The screens in navigation order; `key` is the letter after `g` in the keyboard shortcut. */
 export const SCREENS = [
     { path: "/sites", name: "Sites", key: "s" },
@@ -16,29 +18,10 @@ export function screenPath(path: string): string {
     return path === "/" ? SCREENS[0].path : path;
 }
 
-const KEY_PREFIX = "/cache/key/";
+/** The path of an object's page. Like the Explain page, it has the object's name in `url`. */
+export const OBJECT_PATH = "/cache/object";
 
-/**
- * Extracts the cache key from the path of an object's detail page. Returns null for any other path.
- */
-export function keyOf(path: string): string | null {
-    if (!path.startsWith(KEY_PREFIX)) return null;
-    try {
-        return decodeURIComponent(path.slice(KEY_PREFIX.length));
-    } catch {
-        return null;
-    }
-}
-
-export function keyPath(key: string): string {
-    return `${KEY_PREFIX}${encodeURIComponent(key)}`;
-}
-
-/**
- * Returns the query parameters that open the Explain page for a cache key. A key that is not a URL
- * refers to an object under /cache/.
- */
+/** Returns the query parameters that open the Explain page for a cache key or a URL. */
 export function explainQuery(key: string): { url: string } {
-    const isUrl = key.startsWith("/") || /^https?:/i.test(key);
-    return { url: isUrl ? key : `/cache/${key}` };
+    return { url: nameOf(key) };
 }

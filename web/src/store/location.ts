@@ -8,7 +8,7 @@ import { nodeName } from "../domain/format";
 export const BASE = "/ui";
 
 export interface AppLocation {
-    /** The path relative to /ui, such as `/`, `/cluster` or `/cache/key/a%2Fb`. */
+    /** The path relative to /ui, such as `/`, `/cluster` or `/cache/object`. */
     path: string;
     query: URLSearchParams;
 }

@@ -235,6 +235,7 @@ paths:
       summary: Returns the most requested objects.
       query:
         prefix: Selects the objects whose key or URL starts with this prefix.
+        search: Selects the stored objects whose URL, or /cache/KEY, contains this text. An asterisk stands for any text.
         by: Set to "bytes" to sort by traffic instead of by requests.
         limit: The maximum number of objects to return (up to 1000).
       responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Top } } }

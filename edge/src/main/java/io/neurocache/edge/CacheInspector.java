@@ -220,6 +220,18 @@ public final class CacheInspector {
      */
     UrlReport explain(
             NameParser parser, String url, RequestHead question, Predicate<String> hasListener) {
+        UrlReport likely = mostLikely(parser, url, question, hasListener);
+        if (!NameParser.isObject(url.strip())) {
+            return likely;
+        }
+        // A site may have pages under /cache/ too, but only a visitor's request shows that.
+        UrlReport object = report(parser.routes(), parser.parse(url).getFirst());
+        boolean isVisited = likely.copy() != null || !likely.history().outcomes().isEmpty();
+        return object.copy() == null && isVisited ? likely : object;
+    }
+
+    private UrlReport mostLikely(
+            NameParser parser, String url, RequestHead question, Predicate<String> hasListener) {
         String last = history.lastPage();
         String lastHost = last.isEmpty() ? question.authority() : CacheKey.authority(last);
         String text = url.strip();

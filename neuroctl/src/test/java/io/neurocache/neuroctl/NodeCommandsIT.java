@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the commands that read what a node reports over HTTP, against a node with fixed pages. */
 class NodeCommandsIT {
     private static final String OBJECT =
-            "{\"key\":\"a\",\"size\":10,\"hash\":\"0f0f0f0f\",\"expires_ms\":60000,\"requests\":7,\"edges\":[1,3]}";
+            "{\"key\":\"a\",\"size\":10,\"hash\":\"0f0f0f0f\",\"expires_ms\":60000,\"requests\":7,\"edges\":[1,3],\"upload\":true}";
 
     @TempDir Path folder;
 

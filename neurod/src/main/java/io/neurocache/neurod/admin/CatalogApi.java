@@ -14,6 +14,7 @@ import io.neurocache.edge.CacheInspector.StoredObject;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.admin.ObjectSearch.Page;
 import io.neurocache.neurod.cluster.TopEntries;
@@ -133,11 +134,15 @@ final class CatalogApi {
      *
      * @param names the cache keys to try, most likely first, or the prefixes to match if {@code
      *     isKey} is false
-     * @param parameter the query parameter that selects the same objects on another node
+     * @param search a further condition on the objects that have one of the prefixes
+     * @param parameter the query parameters that select the same objects on another node
      */
-    private record Selection(boolean isKey, List<String> names, String parameter) {
+    private record Selection(
+            boolean isKey, List<String> names, NameSearch search, String parameter) {
         boolean matches(String key) {
-            return isKey ? names.contains(key) : names.stream().anyMatch(key::startsWith);
+            return isKey
+                    ? names.contains(key)
+                    : names.stream().anyMatch(key::startsWith) && search.matches(key);
         }
     }
 
@@ -164,7 +169,11 @@ final class CatalogApi {
         String prefix = query.text("prefix");
         try {
             if (query.values().containsKey("key")) {
-                return new Selection(true, edge.names().storedKeys(key), "key=" + encode(key));
+                List<String> keys = edge.names().storedKeys(key);
+                List<String> all =
+                        Stream.concat(keys.stream(), keys.stream().map(CacheKey::conditional))
+                                .toList();
+                return new Selection(true, all, NameSearch.ALL, "key=" + encode(key));
             }
             List<String> prefixes =
                     prefix.isEmpty() ? List.of("") : edge.names().storedPrefixes(prefix);
@@ -174,7 +183,12 @@ final class CatalogApi {
                         "Searching by a prefix that includes URL parameters requires the purge"
                                 + " scope.");
             }
-            return new Selection(false, prefixes, "prefix=" + encode(prefix));
+            String search = query.text("search");
+            return new Selection(
+                    false,
+                    prefixes,
+                    NameSearch.of(search),
+                    "prefix=" + encode(prefix) + "&search=" + encode(search));
         } catch (IllegalArgumentException e) {
             throw new RequestException("Invalid name: " + e.getMessage() + ".");
         }
@@ -189,8 +203,18 @@ final class CatalogApi {
         int limit = query.count("limit", DEFAULT_TOP, MAX_TOP);
         boolean isByBytes = query.text("by").equals("bytes");
         Rank rank = (requests, size) -> (double) requests * (isByBytes ? size : 1);
-        limiter(tops, exchange, 16)
-                .start(exchange, () -> Responses.json(exchange, top(selection, rank, limit)));
+        if (selection.search.equals(NameSearch.ALL)) {
+            limiter(tops, exchange, 16)
+                    .start(exchange, () -> Responses.json(exchange, top(selection, rank, limit)));
+            return;
+        }
+        // The catalog lists only popular objects, so a search has to ask the nodes.
+        Receiver receiver =
+                found -> {
+                    boolean isAll = !found.more() && found.missingNodes().isEmpty();
+                    Responses.json(exchange, new Top(ranked(found.objects(), rank, limit), isAll));
+                };
+        search(exchange, query, selection, "", MAX_TOP, receiver);
     }
 
     /** Computes an object's rank from its number of requests and its size in bytes. */
@@ -208,15 +232,19 @@ final class CatalogApi {
             List<String> keys = List.copyOf(hits.mostHit(MAX_TOP, selection::matches).keySet());
             lookUp(keys).forEach(each -> candidates.put(each.key(), copy(each)));
         }
+        return new Top(ranked(List.copyOf(candidates.values()), rank, limit), listed.complete());
+    }
+
+    /** Returns the objects with the highest ranks, and hides the secrets in their keys. */
+    private List<CachedObject> ranked(List<CachedObject> objects, Rank rank, int limit)
+            throws IOException, InterruptedException {
         Comparator<CachedObject> order =
                 Comparator.comparingDouble(each -> rank.of(each.requests(), each.size()));
-        List<CachedObject> best =
-                withRequests(List.copyOf(candidates.values())).stream()
-                        .sorted(order.reversed())
-                        .limit(limit)
-                        .map(each -> with(each, UrlText.of(each.key()), each.requests()))
-                        .toList();
-        return new Top(best, listed.complete());
+        return withRequests(objects).stream()
+                .sorted(order.reversed())
+                .limit(limit)
+                .map(each -> with(each, UrlText.of(each.key()), each.requests()))
+                .toList();
     }
 
     private void findInCatalog(Selection selection, Rank rank, int limit, Consumer<Top> callback) {
@@ -235,7 +263,8 @@ final class CatalogApi {
                 HexFormat.of().formatHex(entry.object().hash().array()),
                 TimeUnit.SECONDS.toMillis(entry.object().expires()),
                 entry.accessCount(),
-                entry.edges());
+                entry.edges(),
+                entry.putIndex() > 0);
     }
 
     /** Lists objects with their full keys, which may contain secrets. */
@@ -246,7 +275,7 @@ final class CatalogApi {
                     Responses.json(
                             exchange, new Listing(objects, found.more(), found.missingNodes()));
                 };
-        search(exchange, query, select(exchange, query), query.text("after"), receiver);
+        search(exchange, query, select(exchange, query), query.text("after"), limit(query), receiver);
     }
 
     /**
@@ -272,13 +301,13 @@ final class CatalogApi {
 
     private static CachedObject with(CachedObject object, String key, long requests) {
         return new CachedObject(
-                key, object.size(), object.hash(), object.expiresMs(), requests, object.edges());
+                key, object.size(), object.hash(), object.expiresMs(), requests, object.edges(), object.upload());
     }
 
     void object(Exchange exchange, Query query) throws RequestException {
         Selection selection = select(exchange, new Query(Map.of("key", query.text("key"))));
         Receiver receiver = found -> Responses.json(exchange, best(selection.names, found));
-        search(exchange, query, selection, "", receiver);
+        search(exchange, query, selection, "", limit(query), receiver);
     }
 
     private Found best(List<String> keys, Listing listing)
@@ -310,7 +339,7 @@ final class CatalogApi {
                             + " tag.");
         }
         Receiver receiver = found -> Responses.json(exchange, count(found));
-        search(exchange, query, select(exchange, query), "", receiver);
+        search(exchange, query, select(exchange, query), "", limit(query), receiver);
     }
 
     static PurgeCount count(Listing listing) {
@@ -324,23 +353,28 @@ final class CatalogApi {
         }
         List<Integer> missing = listing.missingNodes();
         boolean isAll = !listing.more() && missing.isEmpty();
+        long uploads = listing.objects().stream().filter(CachedObject::upload).count();
         return new PurgeCount(
-                listing.objects().size(), (long) bytes, List.copyOf(edges), isAll, missing);
+                listing.objects().size(), uploads, (long) bytes, List.copyOf(edges), isAll, missing);
     }
 
     void findKey(Exchange exchange, Query query, String key, Receiver receiver)
             throws RequestException {
-        search(exchange, query, exactly(key), "", receiver);
+        search(exchange, query, exactly(key), "", limit(query), receiver);
     }
 
     private static Selection exactly(String key) {
-        return new Selection(true, List.of(key), "exact_key=" + encode(key));
+        return new Selection(true, List.of(key), NameSearch.ALL, "exact_key=" + encode(key));
+    }
+
+    private static int limit(Query query) throws RequestException {
+        return query.count("limit", MAX_OBJECTS, MAX_OBJECTS);
     }
 
     private void search(
-            Exchange exchange, Query query, Selection selection, String after, Receiver receiver)
+            Exchange exchange, Query query, Selection selection, String after, int limit, Receiver receiver)
             throws RequestException {
-        var search = new ObjectSearch(after, query.count("limit", MAX_OBJECTS, MAX_OBJECTS));
+        var search = new ObjectSearch(after, limit);
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
@@ -412,7 +446,7 @@ final class CatalogApi {
         String hash = HexFormat.of().toHexDigits(object.checksum());
         List<Integer> self = List.of(cluster.status().node());
         return new CachedObject(
-                object.key(), object.bytes(), hash, object.expiresMillis(), 0, self);
+                object.key(), object.bytes(), hash, object.expiresMillis(), 0, self, object.isUpload());
     }
 
     private List<StoredObject> lookUp(List<String> keys) throws IOException, InterruptedException {

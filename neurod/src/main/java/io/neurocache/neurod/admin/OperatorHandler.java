@@ -684,7 +684,7 @@ public final class OperatorHandler implements ExchangeHandler {
     private void explain(Exchange exchange) throws RequestException {
         SiteQueries site = onlySite(exchange);
         Query query = read(exchange, site);
-        String url = query.text("url");
+        String url = metrics.parts().traffic().inFull(query.text("url"));
         if (url.isBlank()) {
             throw new RequestException(
                     "The query parameter \"url\" is required and must be a URL or a path.");
@@ -735,7 +735,9 @@ public final class OperatorHandler implements ExchangeHandler {
         long now = System.currentTimeMillis();
         return new Explanation(
                 report,
-                Diagnosis.of(report, trafficApi.sampleOfSite(report), now),
+                copies.objects().stream().anyMatch(AdminReply.CachedObject::upload)
+                        ? Diagnosis.ofUpload()
+                        : Diagnosis.of(report, trafficApi.sampleOfSite(report), now),
                 origins.file(),
                 cluster.status().node(),
                 edges,

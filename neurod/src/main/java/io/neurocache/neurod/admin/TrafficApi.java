@@ -115,7 +115,7 @@ record TrafficApi(
                 traffic.isEstimated(),
                 List.copyOf(missing),
                 sites,
-                SampledRequest.top(all, SampledRequest::url, by, limit),
+                SampledRequest.topPaths(all, by, limit),
                 SampledRequest.top(all, SampledRequest::client, by, limit),
                 SampledRequest.top(all, SampledRequest::agent, by, limit),
                 SampledRequest.top(all, TrafficApi::status, by, limit),
@@ -290,7 +290,7 @@ record TrafficApi(
 
     private Causes causes() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        return new Causes(url -> node.edge().explain(url, none));
+        return new Causes(url -> node.edge().explain(node.traffic().inFull(url), none));
     }
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {

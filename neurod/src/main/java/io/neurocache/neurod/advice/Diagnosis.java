@@ -29,6 +29,13 @@ public record Diagnosis(Reason reason, String field, String text, Advice advice)
         return new Examination(report, Advisor.forUrl(report, sample), now).diagnose();
     }
 
+    /** Returns the diagnosis for an upload, which this node can get from any node that holds it. */
+    public static Diagnosis ofUpload() {
+        Obstacle upload = Obstacle.of(Reason.PUT);
+        return new Diagnosis(
+                Reason.PUT, "", upload.inWords(), new Advice(upload, Reason.PUT.remedy(), null, ""));
+    }
+
     public String code() {
         return reason.code();
     }

@@ -261,7 +261,7 @@ public final class Findings {
 
     private void add(
             String id, String title, String cause, List<SampledRequest> some, List<Fix> fixes) {
-        String url = top(some, SampledRequest::url, 1).getFirst();
+        String url = topPath(some).example();
         String text = cause + " That caused " + cost(some);
         found.add(
                 new Finding(
@@ -312,6 +312,10 @@ public final class Findings {
 
     private String name() {
         return site.hosts().getFirst();
+    }
+
+    static TopEntry topPath(List<SampledRequest> some) {
+        return SampledRequest.topPaths(some, TopEntry::requests, 1).getFirst();
     }
 
     static List<String> top(

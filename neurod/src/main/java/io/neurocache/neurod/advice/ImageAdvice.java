@@ -35,10 +35,7 @@ public final class ImageAdvice {
             return null;
         }
         int percent = (int) (100 * bytes / bytes(sample));
-        String url =
-                SampledRequest.top(images, SampledRequest::url, TopEntry::bytes, 1)
-                        .getFirst()
-                        .name();
+        String url = SampledRequest.topPaths(images, TopEntry::bytes, 1).getFirst().example();
         if (percent < MIN_PERCENT || !isUndecided(url, causes)) {
             return null;
         }

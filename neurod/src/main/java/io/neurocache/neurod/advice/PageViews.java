@@ -2,6 +2,7 @@ package io.neurocache.neurod.advice;
 
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Pages;
+import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.reasons.Traits.Nature;
@@ -100,11 +101,7 @@ public final class PageViews {
     }
 
     static Obstacle obstacle(SampledRequest visit) {
-        return Advisor.onPage(Findings.path(target(visit)), visit.obstacle());
-    }
-
-    private static String target(SampledRequest visit) {
-        return visit.query().isEmpty() ? visit.url() : visit.url() + "?" + visit.query();
+        return Advisor.onPage(Findings.path(visit.target()), visit.obstacle());
     }
 
     /**
@@ -119,22 +116,22 @@ public final class PageViews {
                 Set.copyOf(
                         Findings.top(
                                 pages.stream().filter(mayBeOver).toList(),
-                                PageViews::target,
+                                SampledRequest::target,
                                 MAX_CHECKED_PAGES));
         Set<String> hit =
                 pages.stream()
                         .filter(each -> each.obstacle().equals(Obstacle.NONE))
-                        .map(PageViews::target)
+                        .map(SampledRequest::target)
                         .collect(Collectors.toSet());
         Predicate<SampledRequest> isOver =
                 each ->
-                        Optional.of(target(each))
+                        Optional.of(each.target())
                                 .filter(checked::contains)
                                 .flatMap(url -> known(url, causes))
                                 .map(report -> report.hasOvercome(each.obstacle()))
                                 .orElse(
                                         each.obstacle().kind().nature() == Nature.LASTING
-                                                && hit.contains(target(each)));
+                                                && hit.contains(each.target()));
         return pages.stream().filter(mayBeOver.and(isOver).negate()).toList();
     }
 
@@ -190,16 +187,15 @@ public final class PageViews {
             String noun,
             Causes causes) {
         List<SampledRequest> visits = groups.getFirst().visits();
-        String url = Findings.top(visits, SampledRequest::url, 1).getFirst();
-        UrlReport page =
-                known(Findings.top(visits, PageViews::target, 1).getFirst(), causes).orElse(null);
+        TopEntry path = Findings.topPath(visits);
+        UrlReport page = known(path.example(), causes).orElse(null);
         Advice advice = advisor.advise(groups.getFirst().obstacle(), page);
         Reason kind = advice.obstacle().kind();
         List<String> text = new ArrayList<>();
         text.add(kind.explanation());
         text.add(
                 "Obstacles of this kind affected %d of %d %s, such as %s."
-                        .formatted(Findings.count(visits), total, noun, Findings.path(url)));
+                        .formatted(Findings.count(visits), total, noun, Findings.path(path.name())));
         if (advice.fixes().isEmpty()) {
             // An obstacle without a button may be a correct one, such as a login, and must not hide
             // the others. The remedy comes last, because it may end in a command.
@@ -221,7 +217,7 @@ public final class PageViews {
                 kind.nature() == Nature.PASSING,
                 advice.obstacle().title(),
                 String.join(" ", text),
-                url,
+                path.example(),
                 Findings.count(visits),
                 advice.fixes());
     }

@@ -19,6 +19,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -65,6 +66,8 @@ public record SampledRequest(
         double weight) {
     static final int MAX_CHARS = 200;
 
+    private static final String CUT = "...";
+
     /**
      * Classifies requests by how they were served. Each kind is sampled separately, so that rare
      * errors are not crowded out by millions of hits.
@@ -91,7 +94,7 @@ public record SampledRequest(
         // be recognized.
         String target = UrlText.of(request.target());
         int mark = target.indexOf('?');
-        String root = record.visitor().scheme() + "://" + Tokens.lower(request.authority());
+        String root = root(record);
         Kind kind = Kind.of(record.source(), record.status());
         MissReason reason = record.missReason();
         Route route = record.route();
@@ -116,6 +119,15 @@ public record SampledRequest(
                 record.bodyBytes(),
                 hasWaited ? waitMicros(record) : 0,
                 1);
+    }
+
+    /** Returns what {@link #target} would be for a request if nothing were truncated. */
+    static String fullTarget(RequestRecord record) {
+        return root(record) + UrlText.of(record.request().target());
+    }
+
+    private static String root(RequestRecord record) {
+        return record.visitor().scheme() + "://" + Tokens.lower(record.request().authority());
     }
 
     private static boolean isPrivate(RequestHead request, Route route) {
@@ -150,7 +162,7 @@ public record SampledRequest(
                 HexFormat.of().withUpperCase().toHexDigits(shown.append('%'), (byte) next);
             }
         }
-        return shown.append(at < text.length() ? "..." : "").toString();
+        return shown.append(at < text.length() ? CUT : "").toString();
     }
 
     private static String client(InetAddress address) {
@@ -160,6 +172,15 @@ public record SampledRequest(
         byte[] network = address.getAddress();
         Arrays.fill(network, Long.BYTES, network.length, (byte) 0);
         return NetUtil.bytesToIpAddress(network) + "/64";
+    }
+
+    /** Returns the URL with its query, which is the name under which the request is explained. */
+    public String target() {
+        return query.isEmpty() ? url : url + "?" + query;
+    }
+
+    boolean isTruncated() {
+        return url.endsWith(CUT) || query.endsWith(CUT);
     }
 
     public Kind kind() {
@@ -214,14 +235,32 @@ public record SampledRequest(
             ToLongFunction<TopEntry> measure,
             int limit) {
         return requests.stream().collect(groupingBy(name)).entrySet().stream()
-                .map(group -> entry(group.getKey(), group.getValue()))
+                .map(group -> entry(group.getKey(), group.getValue(), ""))
                 .filter(entry -> measure.applyAsLong(entry) > 0)
                 .sorted(Comparator.comparingLong(measure).reversed().thenComparing(TopEntry::name))
                 .limit(limit)
                 .toList();
     }
 
-    private static TopEntry entry(String name, List<SampledRequest> group) {
+    /** Works like {@link #top} for the URLs without their queries, and gives each an example. */
+    public static List<TopEntry> topPaths(
+            List<SampledRequest> requests, ToLongFunction<TopEntry> measure, int limit) {
+        var byPath = requests.stream().collect(groupingBy(SampledRequest::url));
+        List<TopEntry> paths = new ArrayList<>();
+        for (TopEntry path : top(requests, SampledRequest::url, measure, limit)) {
+            List<SampledRequest> group = Objects.requireNonNull(byPath.get(path.name()));
+            // Rounding can leave each of the URLs with nothing, although their sum is positive.
+            String example =
+                    top(group, SampledRequest::target, measure, 1).stream()
+                            .map(TopEntry::name)
+                            .findFirst()
+                            .orElse(group.getFirst().target());
+            paths.add(entry(path.name(), group, example));
+        }
+        return paths;
+    }
+
+    private static TopEntry entry(String name, List<SampledRequest> group, String example) {
         return new TopEntry(
                 name,
                 sum(group, _ -> 1),
@@ -229,7 +268,8 @@ public record SampledRequest(
                 sum(group, each -> each.kind() == Kind.ORIGIN ? 1 : 0),
                 sum(group, each -> each.kind() == Kind.ERROR ? 1 : 0),
                 sum(group, SampledRequest::bytes),
-                sum(group, SampledRequest::originMicros) / 1000);
+                sum(group, SampledRequest::originMicros) / 1000,
+                example);
     }
 
     private static long sum(List<SampledRequest> group, ToLongFunction<SampledRequest> value) {

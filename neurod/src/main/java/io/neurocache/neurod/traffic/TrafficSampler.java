@@ -46,6 +46,7 @@ public final class TrafficSampler implements ResponseListener {
     private static final Kind[] KINDS = Kind.values();
 
     private final long startNanos;
+    private final TruncatedUrls truncated = new TruncatedUrls();
     private volatile Minute current = new Minute(0);
 
     /**
@@ -146,7 +147,7 @@ public final class TrafficSampler implements ResponseListener {
             this.slots = new AtomicReferenceArray<>(size);
         }
 
-        void add(String site, RequestRecord request) {
+        void add(String site, RequestRecord request, TruncatedUrls truncated) {
             bytes.add(request.bodyBytes());
             addUnlessZero(savedByCompression, request.savedBytes(Saving.COMPRESSION));
             addUnlessZero(savedByDeltas, request.savedBytes(Saving.DELTA));
@@ -169,7 +170,11 @@ public final class TrafficSampler implements ResponseListener {
                             ? ThreadLocalRandom.current().nextLong(before + 1)
                             : seen.getAndIncrement();
             if (slot < slots.length()) {
-                slots.set((int) slot, SampledRequest.of(site, request));
+                SampledRequest sampled = SampledRequest.of(site, request);
+                if (sampled.isTruncated()) {
+                    truncated.add(sampled.target(), SampledRequest.fullTarget(request));
+                }
+                slots.set((int) slot, sampled);
                 if (isFull) {
                     seen.accumulateAndGet(requests.sum(), Math::max);
                 }
@@ -246,8 +251,16 @@ public final class TrafficSampler implements ResponseListener {
         Outcome source = response.source();
         if (route != null && source.isFromEndClient()) {
             current.of(route.site())[Kind.of(source, response.status()).ordinal()].add(
-                    route.site(), response);
+                    route.site(), response, truncated);
         }
+    }
+
+    /**
+     * Returns the latest URL that was truncated to the given {@linkplain SampledRequest#target
+     * target}. Any other text is returned unchanged.
+     */
+    public String inFull(String target) {
+        return truncated.inFull(target);
     }
 
     /**

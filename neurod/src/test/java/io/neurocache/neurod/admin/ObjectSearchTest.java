@@ -22,7 +22,7 @@ class ObjectSearchTest {
     private static Source node(int id, String... keys) {
         return (from, _) ->
                 new Page(
-                        List.of(new CachedObject(keys[from - 1], 1, "", 0, 0, List.of(id))),
+                        List.of(new CachedObject(keys[from - 1], 1, "", 0, 0, List.of(id), false)),
                         from == keys.length ? 0 : from + 1);
     }
 
@@ -49,7 +49,7 @@ class ObjectSearchTest {
 
     @Test
     void forgedSizesDoNotOverflowTheirSum() {
-        var huge = new CachedObject("a", Long.MAX_VALUE / 3, "", 0, 0, List.of(1, 2));
+        var huge = new CachedObject("a", Long.MAX_VALUE / 3, "", 0, 0, List.of(1, 2), false);
         var listing = new Listing(List.of(huge, huge), false, List.of());
         assertEquals(Long.MAX_VALUE, CatalogApi.count(listing).bytes());
     }

@@ -61,7 +61,7 @@ class CatalogSlowIT {
                 cluster, "prefix=g/", "g/0[1, 2, 3] g/1[1, 2, 3] g/2[1, 2, 3] g/3[1, 2, 3] []");
         awaitListing(cluster, "after=g/0&limit=2", "g/1[1, 2, 3] g/2[1, 2, 3] more []");
         assertEquals(
-                "{\"objects\":4,\"edges\":[1,2,3],\"complete\":true,\"missing_nodes\":[]}",
+                "{\"objects\":4,\"uploads\":0,\"edges\":[1,2,3],\"complete\":true,\"missing_nodes\":[]}",
                 get(cluster, "/admin/purge?prefix=g/").replaceFirst("\"bytes\":\\d+,", ""));
         assertEquals(2, cluster.node(1).catalog().getLast().edges().size());
         assertThat(get(cluster, "/admin/explain?url=/cache/g/1"))

@@ -294,10 +294,10 @@ class DashboardIT {
         assertEquals(400, send(request(node, "/admin/object")).statusCode());
         assertEquals(400, send(request(node, "/admin/top?limit=0")).statusCode());
         assertEquals(
-                "{\"objects\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true,\"missing_nodes\":[]}\n",
+                "{\"objects\":1,\"uploads\":1,\"bytes\":5000,\"edges\":[1],\"complete\":true,\"missing_nodes\":[]}\n",
                 text(send(request(node, "/admin/purge?prefix=a" + PATIENT))));
         assertEquals(
-                "{\"objects\":0,\"bytes\":0,\"edges\":[],\"complete\":true,\"missing_nodes\":[]}\n",
+                "{\"objects\":0,\"uploads\":0,\"bytes\":0,\"edges\":[],\"complete\":true,\"missing_nodes\":[]}\n",
                 text(send(request(node, "/admin/purge?key=none" + PATIENT))));
         assertEquals(400, send(request(node, "/admin/purge?tag=t")).statusCode());
         assertEquals(405, send(command(request(node, "/admin/purge"), "{}")).statusCode());

@@ -2,6 +2,7 @@ package io.neurocache.neurod.traffic;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -125,16 +126,44 @@ class TrafficSamplerTest {
         assertFalse(traffic.isEstimated());
         assertEquals(
                 List.of(
-                        new TopEntry("https://shop.example/a", 10, 8, 2, 0, 10_000, 200),
-                        new TopEntry("https://shop.example/b", 3, 0, 0, 3, 3_000, 300)),
+                        new TopEntry("https://shop.example/a", 10, 8, 2, 0, 10_000, 200, ""),
+                        new TopEntry("https://shop.example/b", 3, 0, 0, 3, 3_000, 300, "")),
                 top(traffic, SampledRequest::url));
         assertEquals(
-                new TopEntry("first", 2, 0, 2, 0, 2_000, 200),
+                new TopEntry("first", 2, 0, 2, 0, 2_000, 200, ""),
                 top(traffic, SampledRequest::reason).getLast());
         assertEquals(
                 1,
                 SampledRequest.top(traffic.requests(), SampledRequest::url, TopEntry::errors, 9)
                         .size());
+    }
+
+    @Test
+    void theExampleOfAPathIsItsUrlWithTheMostOfTheMeasure() {
+        send(3, new Request("/find?q=tea", Outcome.HIT));
+        send(1, new Request("/find?q=cups", Outcome.MISS));
+
+        List<SampledRequest> all = read(Window.HOUR).requests();
+        assertThat(SampledRequest.topPaths(all, TopEntry::requests, 5))
+                .extracting(TopEntry::name, TopEntry::requests, TopEntry::example)
+                .containsExactly(
+                        tuple("https://shop.example/find", 4L, "https://shop.example/find?q=tea"));
+        assertThat(SampledRequest.topPaths(all, TopEntry::origin, 5))
+                .extracting(TopEntry::example)
+                .containsExactly("https://shop.example/find?q=cups");
+    }
+
+    @Test
+    void completesTheLatestTruncatedUrlsWithoutTheirSecrets() {
+        String path = "/" + "a".repeat(SampledRequest.MAX_CHARS);
+        send(1, new Request(path + "?token=s3cret", Outcome.MISS));
+        String target = read(Window.HOUR).requests().getFirst().target();
+        assertEquals("https://shop.example" + path + "?token=REDACTED", sampler.inFull(target));
+
+        for (int i = 0; i < TruncatedUrls.MAX_URLS; i++) {
+            send(1, new Request("/" + i + path, Outcome.MISS));
+        }
+        assertEquals(target, sampler.inFull(target));
     }
 
     @Test

@@ -297,7 +297,7 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
      * Returns whether a path refers to an object under /cache/. The rest of the path must not be a
      * URL, because URL keys are reserved for proxied sites.
      */
-    private static boolean isObject(String path) {
+    public static boolean isObject(String path) {
         return path.startsWith(OBJECTS)
                 && path.length() > OBJECTS.length()
                 && !CacheKey.isPage(path.substring(OBJECTS.length()));

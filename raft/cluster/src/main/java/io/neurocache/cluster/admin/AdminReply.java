@@ -248,6 +248,9 @@ public interface AdminReply {
     /**
      * A row in a top list. It counts the requests that share a path, client or other attribute, and
      * the time those requests spent waiting for origins.
+     *
+     * @param example for a path, the URL with its query that accounts for most of the row. It is
+     *     empty in the other lists.
      */
     record TopEntry(
             String name,
@@ -256,7 +259,8 @@ public interface AdminReply {
             long origin,
             long errors,
             long bytes,
-            long originMs) {}
+            long originMs,
+            String example) {}
 
     /**
      * The response from {@code /admin/slab}, which shows how the pages of the slab (the cache file)
@@ -273,6 +277,7 @@ public interface AdminReply {
      * @param hash the CRC-32C of the body, in hexadecimal
      * @param requests the number of hits recorded in the cluster's catalog of cached objects, or 0
      *     if the catalog does not list this object
+     * @param upload whether a client stored the object with PUT, so that no origin can supply it
      */
     record CachedObject(
             String key,
@@ -280,12 +285,13 @@ public interface AdminReply {
             String hash,
             long expiresMs,
             long requests,
-            List<Integer> edges) {}
+            List<Integer> edges,
+            boolean upload) {}
 
     /**
      * The response from {@code /admin/top}, which lists the most requested objects.
      *
-     * @param complete whether the whole catalog was read
+     * @param complete whether the whole catalog was read or, in a search, all matches were ranked
      */
     record Top(List<CachedObject> objects, boolean complete) {}
 
@@ -301,10 +307,12 @@ public interface AdminReply {
     /**
      * The response from {@code /admin/purge}, which reports how much a purge would remove.
      *
+     * @param uploads how many of the objects are uploads, which a purge deletes for good
      * @param complete false if there were too many objects to count or if some nodes did not reply
      */
     record PurgeCount(
             long objects,
+            long uploads,
             long bytes,
             List<Integer> edges,
             boolean complete,

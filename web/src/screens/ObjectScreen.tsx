@@ -6,30 +6,24 @@ import { Link } from "../components/Link";
 import { Panel } from "../components/Panel";
 import { Empty, Failed, Loading } from "../components/PanelState";
 import { describeEvent, prefetchReason } from "../domain/describeEvent";
-import {
-    ago,
-    bytes,
-    count,
-    duration,
-    exactTime,
-    millis,
-    NO_DATA,
-    nodeName,
-} from "../domain/format";
+import { type Explanation, readExplanation } from "../domain/explanation";
+import { ago, bytes, count, exactTime, millis, NO_DATA, nodeName } from "../domain/format";
 import { family } from "../domain/importance";
+import { isUnderCache, keyOf, nameOf, purgeName, visiblePrefix } from "../domain/objectName";
 import {
     type CachedObject,
+    describeLifetime,
     type LocalCopy,
-    purgeName,
     readLocalCopy,
+    readMissingNodes,
     readObject,
-    visiblePrefix,
 } from "../domain/objects";
 import {
     useCanModify,
     useDashboard,
     useDisplayedSecond,
     useDisplayedTime,
+    useIsPresent,
     useResource,
     useView,
 } from "../store/hooks";
@@ -38,66 +32,100 @@ import { linkTo } from "../store/location";
 const REFRESH_MS = 3_000;
 const SHOWN_EVENTS = 60;
 
-export function KeyScreen({ name }: { name: string }) {
-    const view = useView();
+/** Shows the copies and the events of the object with the given name, and its actions. */
+export function ObjectScreen({ name }: { name: string }) {
     const canModify = useCanModify();
     const [action, setAction] = useState<Action | null>(null);
+    const [round, setRound] = useState(0);
     const prefix = visiblePrefix(name);
-    const isLive = view.source.kind === "live" && view.isLive && prefix === null;
-    const path = isLive ? `/admin/object?key=${encodeURIComponent(name)}` : null;
-    const resource = useResource(path, REFRESH_MS);
-    const object = readObject(resource.data);
+    const isLive = useIsPresent() && prefix === null;
+    const encoded = encodeURIComponent(name);
+    const found = useResource(isLive ? `/admin/object?key=${encoded}` : null, REFRESH_MS, round);
+    // After a failure, the data is from before it, and the object may have been purged since.
+    const data = isLive && found.failure === null ? found.data : null;
+    const object = readObject(data);
+    const isMissing = isLive && found.failure?.status === 404;
+    const explained = useResource(isMissing ? `/admin/explain?url=${encoded}` : null, REFRESH_MS);
+    const explanation = isMissing ? readExplanation(explained.data) : null;
     const history = useHistoryOf(name);
-    const removal = prefix === null ? purge("key", name) : purge("prefix", prefix);
+
+    // An object under /cache/ counts as an upload until it is known to have an origin.
+    const isUpload =
+        object?.isUpload ?? (isUnderCache(name) && !explanation?.route?.origins.length);
+    const removal =
+        prefix !== null
+            ? purge("prefix", prefix)
+            : isUpload
+              ? deleteUpload(name)
+              : purge("key", name);
+    const close = () => {
+        setAction(null);
+        setRound(round + 1);
+    };
     return (
         <>
             <div className="title-row">
                 <Link href={linkTo("/cache")}>Cache</Link>
                 <h1 className="key-title">{name}</h1>
-                {canModify ? (
-                    <div className="end">
-                        {prefix === null ? (
-                            <button type="button" onClick={() => setAction(prefetch(name))}>
-                                Prefetch…
-                            </button>
-                        ) : null}
-                        <button type="button" onClick={() => setAction(removal)}>
-                            Purge…
+                <div className="end">
+                    <Link href={linkTo("/explain", { url: name })}>Explain</Link>
+                    {canModify && prefix === null && !isUpload ? (
+                        <button type="button" onClick={() => setAction(prefetch(keyOf(name)))}>
+                            Prefetch…
                         </button>
-                    </div>
-                ) : null}
+                    ) : null}
+                    {canModify ? (
+                        <button type="button" onClick={() => setAction(removal)}>
+                            {removal.button}…
+                        </button>
+                    ) : null}
+                </div>
             </div>
-            <Panel title="Object" note={isLive ? "" : "from events"} padded>
-                {isLive && resource.isLoading ? <Loading what="Loading the object" /> : null}
-                {resource.failure !== null && resource.failure.status !== 404 && isLive ? (
-                    <Failed what="the object" failure={resource.failure} />
+            <Panel title={object?.isUpload ? "Upload" : "Object"} note={isLive ? "" : "from events"} padded>
+                {isLive && found.isLoading ? <Loading what="Loading the object" /> : null}
+                {isLive && found.failure !== null && !isMissing ? (
+                    <Failed what="the object" failure={found.failure} />
                 ) : null}
-                {isLive && resource.failure?.status === 404 ? <Unknown name={name} /> : null}
+                {isMissing ? <Missing explanation={explanation} /> : null}
                 {!isLive || object !== null ? (
-                    <Facts
-                        object={isLive ? object : null}
-                        localCopy={readLocalCopy(resource.data)}
-                        history={history}
-                    />
+                    <Facts object={object} localCopy={readLocalCopy(data)} history={history} />
                 ) : null}
+                {readMissingNodes(data).map((id) => (
+                    <p key={id} className="soft">
+                        {nodeName(id)} did not reply, and may have a copy too.
+                    </p>
+                ))}
             </Panel>
             <Panel title="History" note="from the loaded events">
                 <History events={history} />
             </Panel>
-            <ActionDialog action={action} onClose={() => setAction(null)} />
+            <ActionDialog action={action} onClose={close} />
         </>
     );
 }
 
-function Unknown({ name }: { name: string }) {
+/** Returns the purge of an upload, which cannot be undone. */
+function deleteUpload(name: string): Action {
+    return {
+        ...purge("key", name),
+        title: `Delete the upload ${name}`,
+        effect: "The nodes hold the only copies. Requests for it will fail until it is uploaded again.",
+        confirm: "delete",
+        button: "Delete",
+        done: "Deleted. No node will serve the upload again.",
+    };
+}
+
+function Missing({ explanation }: { explanation: Explanation | null }) {
     return (
-        <Empty command={prefetch(name).command}>
-            This object is not cached. It will be fetched on the next request. To fetch it now, run:
-        </Empty>
+        <div className="state">
+            <strong>No node has a copy of this object.</strong>
+            <span>{explanation?.text}</span>
+        </div>
     );
 }
 
-/** Returns the events that affect a key up to the displayed time, newest first. */
+/** Returns the events that affect an object up to the displayed time, newest first. */
 function useHistoryOf(name: string): readonly WireEvent[] {
     const dashboard = useDashboard();
     const view = useView();
@@ -119,7 +147,7 @@ function isAbout(event: WireEvent, name: string): boolean {
         case "fill":
         case "evict":
         case "prefetch":
-            return event.key === name;
+            return nameOf(event.key ?? "") === name;
         case "purge":
             return isPurged(event.scope, event.names, purgeName(name));
         default:
@@ -144,7 +172,6 @@ function Facts({ object, localCopy, history }: FactsProps) {
     const { state } = useView();
     const fill = history.find((event) => event.type === "fill");
     const prefetched = history.find((event) => event.type === "prefetch");
-    const left = object?.expiresAt == null ? null : object.expiresAt - now;
     return (
         <dl className="facts-list">
             <Fact name={`State on ${nodeName(state.self)}`} value={cacheState(localCopy, object)} />
@@ -154,12 +181,12 @@ function Facts({ object, localCopy, history }: FactsProps) {
                 value={bytes(object?.size ?? (fill?.type === "fill" ? fill.bytes : null))}
             />
             <Fact
-                name="Fresh for"
-                value={left === null ? NO_DATA : left <= 0 ? "expired" : duration(left)}
+                name="Lifetime"
+                value={object === null ? NO_DATA : describeLifetime(object, now)}
             />
             <Fact name="Cached on" value={object?.edges.map(nodeName).join(" ") || NO_DATA} />
-            <Fact name="Requests" value={count(object?.requests ?? null)} />
-            <Fact
+            <Fact name="Hits" value={count(object?.requests ?? null)} />
+            {object?.isUpload ? null : (<><Fact
                 name="Last fetch"
                 value={
                     fill?.type === "fill"
@@ -171,6 +198,7 @@ function Facts({ object, localCopy, history }: FactsProps) {
                 name="Prefetch reason"
                 value={prefetched === undefined ? NO_DATA : prefetchReason(prefetched)}
             />
+</>)}
             <Fact name="CRC-32C" value={object?.hash || NO_DATA} isCode />
         </dl>
     );
