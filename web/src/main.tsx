@@ -12,6 +12,7 @@ import { DEFAULT_CAPACITY, MAX_CAPACITY } from "./domain/eventLog";
 import { Dashboard, HIDDEN_MS } from "./store/dashboard";
 import { DashboardContext } from "./store/hooks";
 import { currentLocation } from "./store/location";
+import { followScope } from "./store/session";
 
 function logCapacity(): number {
     const requested = Number(currentLocation().query.get("keep") ?? DEFAULT_CAPACITY);
@@ -60,6 +61,7 @@ const root = document.getElementById("root");
 if (root !== null) {
     void signInByLink();
     window.addEventListener("hashchange", signInByLink);
+    followScope(dashboard);
     start(dashboard);
     suspendWhileHidden(dashboard);
     createRoot(root).render(

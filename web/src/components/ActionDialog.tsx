@@ -3,7 +3,8 @@ import type { Action } from "../api/actions";
 import { call } from "../api/http";
 import { isObject } from "../api/wire";
 import { describePending, describeRemoval } from "../domain/objects";
-import { useDashboard, useResource } from "../store/hooks";
+import { useResource } from "../store/hooks";
+import { loadScope } from "../store/session";
 import { Command } from "./CopyButton";
 import { Modal } from "./Modal";
 
@@ -23,7 +24,6 @@ type Progress =
     | { kind: "failed"; error: string };
 
 function Confirmation({ action, onClose }: { action: Action; onClose: () => void }) {
-    const dashboard = useDashboard();
     const [typed, setTyped] = useState("");
     const [progress, setProgress] = useState<Progress>({ kind: "confirming" });
     const isConfirmed = action.confirm === null || typed === action.confirm;
@@ -37,7 +37,7 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
             return;
         }
         const isForbidden = outcome.status === 401 || outcome.status === 403;
-        if (isForbidden) dashboard.disableActions();
+        if (isForbidden) void loadScope();
         const error = isForbidden ? `Forbidden: ${outcome.message}` : outcome.message;
         setProgress({ kind: "failed", error });
     };

@@ -113,7 +113,7 @@ export function CurrentProblems({
 function LimitButton({ problem, onChosen }: LimitButtonProps) {
     const canModify = useCanModify();
     const { setting } = problem;
-    if (!setting) return null;
+    if (!setting || !canModify) return null;
     const site = problem.subject;
     const label = `Limit to ${setting.split("=")[1]} requests`;
     const change = {
@@ -126,7 +126,7 @@ function LimitButton({ problem, onChosen }: LimitButtonProps) {
     };
     return (
         <div className="buttons">
-            <button type="button" disabled={!canModify} onClick={() => onChosen(change)}>
+            <button type="button" onClick={() => onChosen(change)}>
                 {label}
             </button>
         </div>

@@ -91,16 +91,7 @@ export class Dashboard {
         this.stream.start();
     }
 
-    /**
-     * Disables all actions until the next sign-in. Called when the node rejects an action as
-     * unauthorized.
-     */
-    disableActions(): void {
-        this.set({ canWrite: false });
-    }
-
     reconnect(): void {
-        this.set({ canWrite: true });
         this.stream.start();
     }
 

@@ -10,6 +10,7 @@ import { call, type Outcome } from "../api/http";
 import type { WireEvent } from "../api/wire";
 import { Dashboard } from "./dashboard";
 import { type AppLocation, currentLocation, linkTo, subscribeLocation } from "./location";
+import { hasScope, type Scope, subscribeScope } from "./session";
 import type { View } from "./view";
 
 export const DashboardContext = createContext<Dashboard>(new Dashboard());
@@ -43,13 +44,14 @@ export function useIsPresent(): boolean {
 }
 
 /**
- * Returns whether the user can run actions, which requires the live view, an open connection and
- * write permission.
+ * Returns whether to offer an action, which requires the live view, an open connection and a
+ * session with the scope that the action needs.
  */
-export function useCanModify(): boolean {
+export function useCanModify(needed: Scope = "admin"): boolean {
     const view = useView();
+    const isPermitted = useSyncExternalStore(subscribeScope, () => hasScope(needed));
     const isLiveView = view.source.kind === "live" && view.isLive;
-    return isLiveView && view.canWrite && view.connection.phase === "open";
+    return isLiveView && isPermitted && view.connection.phase === "open";
 }
 
 /**

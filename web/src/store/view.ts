@@ -51,11 +51,6 @@ export interface View {
      * the displayed time, and null if actual events are displayed instead of history.
      */
     historyStepMs: number | null;
-    /**
-     * Whether actions are enabled. This becomes false once the node rejects an action as
-     * unauthorized.
-     */
-    canWrite: boolean;
 }
 
 /** The initial view, which is shown until the first event arrives. */
@@ -77,5 +72,4 @@ export const FIRST_VIEW: View = {
     notice: null,
     skew: null,
     historyStepMs: null,
-    canWrite: true,
 };
