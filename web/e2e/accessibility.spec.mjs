@@ -182,6 +182,8 @@ function tooSmall(elements) {
 
 test("a link cannot inject shell syntax into a command", async ({ page, allowErrors }) => {
     allowErrors(/404.*admin\/object/);
-    await page.goto(keyPath("missing; reboot"));
-    await expect(page.getByText("neuroctl cache prefetch 'missing; reboot'")).toBeVisible();
+    const url = `https://${SITE}/missing; reboot`;
+    await page.goto(keyPath(url));
+    await button(page, "Prefetch…").click();
+    await expect(page.getByText(`neuroctl cache prefetch '${url}'`)).toBeVisible();
 });

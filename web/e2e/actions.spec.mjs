@@ -62,21 +62,6 @@ test("a URL with a hidden secret is purged by its prefix", async ({ page, node }
     expect(await confirmPurge(page)).toEqual({ prefix });
 });
 
-test.describe("on a node without sites", () => {
-    test.use({ ownNodes: 1, sites: "" });
-
-    test("keys with a port, a query or escapes are purged", async ({ page, node, allowErrors }) => {
-        allowErrors(/404.*\/admin\/object/);
-        for (const key of ["example.com:8443/a%20b.js?v=1&w=%2F", "caf%C3%A9/100%25?q"]) {
-            await node.request(`/cache/${key}`, { method: "PUT", body: "x" });
-            await page.goto(keyPath(key));
-            await button(page, "Purge…").click();
-            await confirmPurge(page);
-            await expect(node.request(`/cache/${key}`)).rejects.toThrow(": 404");
-        }
-    });
-});
-
 test("a purge does not wait for the estimate", async ({ page }) => {
     // A route that does nothing leaves the request without a response.
     await page.route(/\/admin\/purge\?/, () => {});

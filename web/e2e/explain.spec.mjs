@@ -16,6 +16,7 @@ test.describe("on a node of its own", () => {
         await page.keyboard.press("Enter");
         await expect(page).toHaveURL(`/ui/explain?url=https%3A%2F%2F${SITE}%2Fcart`);
         await expect(page.locator(".verdict h2")).toHaveText("Not stored");
+        await expect(page.getByLabel("Is this URL cached, and why?")).toBeFocused();
         await expect(page.locator(".chain .decides strong")).toHaveText("Set-Cookie");
         await expect(page.locator(".headers .decides dt")).toHaveText("set-cookie");
         await expect(page.getByRole("main")).toContainText("This is correct for a cart");
@@ -31,6 +32,7 @@ test("URLs on other pages lead to their explanation", async ({ page }) => {
     await page.getByRole("link", { name: `https://${SITE}/app.js` }).click();
     await expect(page.locator(".chain")).toBeVisible();
     await expect(page).toHaveURL(/\/ui\/explain\?url=/);
+    await expect(page.getByRole("main")).toBeFocused();
 });
 
 test("the page says what is wrong with a URL", async ({ page, allowErrors }) => {

@@ -37,7 +37,7 @@ test("the search and the theme are in the URL", async ({ page }) => {
     await expect(page).toHaveURL(/q=%2Fimg/);
     await expect(page.locator(".urls tbody th")).toHaveText(Array(4).fill(/\.webp$/));
     await page.getByLabel("Search URLs").fill("/shoes");
-    await expect(page.getByText("No listed object matches “/shoes”.")).toBeVisible();
+    await expect(page.getByText("No stored object was found for “/shoes”.")).toBeVisible();
     await button(page, /Switch to light/).click();
     await expect(page).toHaveURL(/theme=light/);
     await expect(page.locator("html")).toHaveAttribute("data-theme", "light");

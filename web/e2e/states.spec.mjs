@@ -41,7 +41,7 @@ test.describe("a new node", () => {
     test("shows the first steps, dashes instead of NaN, and that it is alone", async ({ page }) => {
         await page.goto("/ui/");
         await expect(page.getByText("Get your first hit in three steps.")).toBeVisible();
-        await expect(page.getByRole("link", { name: "Open it" })).toHaveAttribute(
+        await expect(page.locator(".first-run .now a")).toHaveAttribute(
             "href",
             new RegExp(`^https?://${SITE}`),
         );

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { get } from "node:http";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -85,6 +85,13 @@ export class NodeClient {
         const words = ["token", "create", "--scope", scope];
         const { stdout } = await promisify(execFile)(NEUROCTL, words, { env });
         return stdout.split("\n")[0];
+    }
+
+    /** Runs a command as the dashboard shows it, in a shell on the node's machine. */
+    async run(command) {
+        const PATH = `${dirname(NEUROCTL)}:${process.env.PATH}`;
+        const env = { ...process.env, PATH, NEURO_DATA_DIR: this.dataDir };
+        return (await promisify(execFile)("sh", ["-c", command], { env })).stdout;
     }
 
     /** Requests a page of a site, and returns the last response. `fetch` cannot choose the host. */

@@ -22,7 +22,7 @@ export class Origin {
             this.#render().then(() => response.writeHead(200, PRIVATE).end());
             return;
         }
-        const [status, headers] = PAGES[request.url] ?? [200, SHARED];
+        const [status, headers] = this.pages[request.url] ?? [200, SHARED];
         response.writeHead(this.isFailing ? 500 : status, {
             "content-type": "text/html",
             "content-length": this.bodyBytes,
@@ -38,6 +38,9 @@ export class Origin {
         this.#lastRender = this.#lastRender.then(() => setTimeout(100));
         return this.#lastRender;
     }
+
+    /** The status and the headers for each path. Tests can change them. */
+    pages = { ...PAGES };
 
     isFailing = false;
 

@@ -53,15 +53,14 @@ interface FindingActionsProps {
 
 /** Shows a button for each of a finding's fixes, and a link that explains its most affected URL. */
 export function FindingActions({ finding, onChosen }: FindingActionsProps) {
-    const canModify = useCanModify();
+    const fixes = useCanModify() ? finding.fixes : [];
     return (
         <>
-            {finding.fixes.map((fix) => (
+            {fixes.map((fix) => (
                 <button
                     key={fix.label}
                     type="button"
                     title={fix.saving}
-                    disabled={!canModify}
                     onClick={() => onChosen(changeOf(finding, fix))}
                 >
                     {fix.label}

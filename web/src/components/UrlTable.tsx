@@ -63,11 +63,17 @@ function Results({ search }: { search: string }) {
     const found = readObjects(data);
     return (
         <>
-            {found.length === 0 ? <NoResult search={search} /> : <Table found={found.slice(0, LISTED)} />}
+            {found.length === 0 ? (
+                <NoResult search={search} />
+            ) : (
+                <Table found={found.slice(0, LISTED)} />
+            )}
             {search === "" ? null : found.length > LISTED ? (
                 <p className="calm">More objects match. Enter more of the URL to see them.</p>
             ) : data.complete ? null : (
-                <p className="calm">Not all nodes finished the search, so more objects may match.</p>
+                <p className="calm">
+                    Not all nodes finished the search, so more objects may match.
+                </p>
             )}
         </>
     );
@@ -75,30 +81,30 @@ function Results({ search }: { search: string }) {
 
 function Table({ found }: { found: readonly CachedObject[] }) {
     return (
-                <TableScroll label="URLs table">
-                    <table className="urls">
-                        <thead>
-                            <tr>
-                                <th scope="col">URL</th>
-                                <th scope="col" className="number">
-                                    Hits
-                                </th>
-                                <th scope="col" className="number wide-only">
-                                    Size
-                                </th>
-                                <th scope="col" className="wide-only">
-                                    Nodes
-                                </th>
-                                <th scope="col">State</th>
-                            </tr>
-                        </thead>
-                        <tbody>
-                            {found.map((row) => (
-                                <UrlRow key={row.key} object={row} />
-                            ))}
-                        </tbody>
-                    </table>
-                </TableScroll>
+        <TableScroll label="URLs table">
+            <table className="urls">
+                <thead>
+                    <tr>
+                        <th scope="col">URL</th>
+                        <th scope="col" className="number">
+                            Hits
+                        </th>
+                        <th scope="col" className="number wide-only">
+                            Size
+                        </th>
+                        <th scope="col" className="wide-only">
+                            Nodes
+                        </th>
+                        <th scope="col">State</th>
+                    </tr>
+                </thead>
+                <tbody>
+                    {found.map((row) => (
+                        <UrlRow key={row.key} object={row} />
+                    ))}
+                </tbody>
+            </table>
+        </TableScroll>
     );
 }
 

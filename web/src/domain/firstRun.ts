@@ -1,3 +1,4 @@
+import { shellQuote } from "./shellQuote";
 import type { Finding, Site } from "./siteTraffic";
 import type { ClusterState } from "./state";
 import { outcomeCounts } from "./traffic";
@@ -34,4 +35,22 @@ export function firstObstacle({ pages }: Site): Finding | null {
 /** Returns whether people have opened a site's pages, but have got none from the cache. */
 export function awaitsPageHit({ pages }: Site): boolean {
     return pages.views > 0 && pages.cached === 0;
+}
+
+/**
+ * Returns a command that visits a URL as a new guest and prints the response headers. It presents
+ * itself as a browser, because only a browser's visit can confirm a page that has no lifetime. It
+ * follows redirects, because many home pages are one.
+ *
+ * @param isTrusted whether the site has a certificate that curl would accept
+ */
+export function visitCommand(url: string, isTrusted: boolean): string {
+    const { protocol, hostname } = new URL(url);
+    const isLocal = /^(.+\.)?localhost$|^[\d.]+$|^\[/.test(hostname);
+    return [
+        "curl -sSL -D - -o /dev/null -A Mozilla/5.0 -H 'Accept: text/html' -H 'Accept-Language: en'",
+        ...(protocol === "https:" && !isTrusted ? ["-k"] : []),
+        ...(isLocal ? [] : [`--connect-to ${shellQuote(`${hostname}::127.0.0.1:`)}`]),
+        shellQuote(url),
+    ].join(" ");
 }

@@ -13,7 +13,7 @@ import "../styles/cache.css";
 
 /** The Cache page, which shows origin health and the most requested objects. */
 export function CacheScreen() {
-    const canModify = useCanModify();
+    const canPurge = useCanModify("purge");
     const { traffic } = useService();
     const [isPurging, setPurging] = useState(false);
     const [action, setAction] = useState<Action | null>(null);
@@ -21,7 +21,7 @@ export function CacheScreen() {
         <>
             <div className="title-row">
                 <h1>Cache</h1>
-                {canModify ? (
+                {canPurge ? (
                     <div className="end">
                         <button type="button" onClick={() => setPurging(true)}>
                             Purge…

@@ -3,6 +3,7 @@ import { CopyButton } from "../components/CopyButton";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading } from "../components/PanelState";
 import { StatusSign, type Tone } from "../components/StatusSign";
+import { addressed } from "../domain/commands";
 import {
     countOutcomes,
     type Explanation,
@@ -124,7 +125,11 @@ function Answer({ url }: { url: string }) {
                 <p>{explanation.text}</p>
                 {name === url ? null : <code>{name}</code>}
             </section>
-            {explanation.isUpload ? <Holders edges={explanation.edges} /> : <Chain explanation={explanation} />}
+            {explanation.isUpload ? (
+                <Holders edges={explanation.edges} />
+            ) : (
+                <Chain explanation={explanation} />
+            )}
             <div className="answer">
                 <Change change={explanation.change} />
                 <LastResponse explanation={explanation} />
@@ -262,14 +267,15 @@ function storedStep({ stored, edges }: Explanation): Step {
 }
 
 function Change({ change }: Pick<Explanation, "change">) {
+    const line = addressed(change.line, useView().state, window.location.host);
     return (
         <section>
             <h2>What to change</h2>
             <p>{change.text}</p>
             {change.line === "" ? null : (
                 <div className="line">
-                    <code>{change.line}</code>
-                    <CopyButton text={change.line} />
+                    <code>{line}</code>
+                    <CopyButton text={line} />
                 </div>
             )}
             {change.place === "" ? null : <small>{change.place}</small>}

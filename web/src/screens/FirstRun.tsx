@@ -3,16 +3,17 @@ import type { Change } from "../api/config";
 import { ChangeDialog } from "../components/ChangeDialog";
 import { Command } from "../components/CopyButton";
 import { FindingActions } from "../components/Findings";
+import { Link } from "../components/Link";
 import { CurrentProblems } from "../components/Problems";
 import { MissingCertificate } from "../components/SiteCard";
 import { SiteDialog } from "../components/SiteDialog";
-import { awaitsPageHit, firstObstacle, firstSteps } from "../domain/firstRun";
+import { awaitsPageHit, firstObstacle, firstSteps, visitCommand } from "../domain/firstRun";
 import { nodeName } from "../domain/format";
 import { shortOrigin } from "../domain/routes";
-import { shellQuote } from "../domain/shellQuote";
 import type { Finding } from "../domain/siteTraffic";
 import { useFindings } from "../store/findings";
 import { useCanModify, useView } from "../store/hooks";
+import { linkTo } from "../store/location";
 import { useSiteTraffic } from "../store/siteTraffic";
 import "../styles/first-run.css";
 
@@ -47,6 +48,8 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
     const done = hasHit ? 3 : origin === null ? 0 : hasRequest ? 2 : 1;
     // If no site is configured, routes are served on the same port as the dashboard.
     const url = site?.url ?? `${window.location.origin.replace("//neurocache-ui.", "//")}/`;
+    const isTrusted = (site?.expires_ms ?? 0) > 0;
+    const lastUrl = tried?.pages.obstacle?.url ?? url;
     const outlook =
         obstacle === null ? "Get your first hit in three steps." : "Your pages are not cached yet.";
     return (
@@ -83,16 +86,15 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                         </>
                     }
                 >
-                    <div className="buttons">
-                        <button
-                            type="button"
-                            className="primary"
-                            disabled={!canModify}
-                            onClick={() => setEdited("")}
-                        >
-                            Add a site
-                        </button>
-                    </div>
+                    {canModify ? (
+                        <div className="buttons">
+                            <button type="button" className="primary" onClick={() => setEdited("")}>
+                                Add a site
+                            </button>
+                        </div>
+                    ) : (
+                        <p>To add it here, sign in with an admin token.</p>
+                    )}
                     <p>To try an application on this machine only, restart the node like this:</p>
                     <Command line="neurod localhost:3000" />
                 </Step>
@@ -103,7 +105,7 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                     text="Any page of your site will do."
                     result="A request has arrived"
                 >
-                    <OpenSite url={url} />
+                    <OpenSite url={url} isTrusted={isTrusted} />
                 </Step>
                 <Step
                     number={3}
@@ -119,14 +121,13 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                     {obstacle === null ? null : (
                         <Obstacle obstacle={obstacle} onChosen={setChange} />
                     )}
-                    <OpenSite url={url} />
+                    <OpenSite url={url} isTrusted={isTrusted} />
                     {obstacle === null ? (
-                        <>
-                            <p>
-                                Still no hit? Run this command to find out why and what to change:
-                            </p>
-                            <Command line={`neuroctl explain ${shellQuote(url)}`} />
-                        </>
+                        <p>
+                            Still no hit?{" "}
+                            <Link href={linkTo("/explain", { url: lastUrl })}>Explain</Link> says
+                            why, and what to change.
+                        </p>
                     ) : null}
                 </Step>
                 <li className="last">
@@ -196,23 +197,22 @@ function Step({ number, done, title, text, result, afterward, children }: StepPr
 }
 
 /**
- * Shows a curl command and a link for requesting the site. The dashboard cannot send the request
- * itself, because its scripts may not access another host or port. The command presents itself as
- * a browser, because only a browser's visit can confirm a page that has no lifetime.
+ * Shows a link and a curl command for requesting the site. The dashboard cannot send the request
+ * itself, because its scripts may not access another host or port.
  */
-function OpenSite({ url }: { url: string }) {
+function OpenSite({ url, isTrusted }: { url: string; isTrusted: boolean }) {
     return (
         <>
-            <div className="lines">
-                <code>curl -i -A Mozilla/5.0 -H 'Accept: text/html' {shellQuote(url)}</code>
-                <a href={url} target="_blank" rel="noreferrer">
-                    Open it
-                </a>
-            </div>
             <p>
-                In a browser, close all private windows and open a new one for each visit. Visitors
-                who have a session cookie get no cached pages.
+                Open{" "}
+                <a href={url} target="_blank" rel="noreferrer">
+                    {url}
+                </a>{" "}
+                in a private window. Close all private windows between visits, because visitors who
+                have a session cookie get no cached pages.
             </p>
+            <p>Or run this on the node’s machine. It also works before DNS points to the node:</p>
+            <Command line={visitCommand(url, isTrusted)} />
         </>
     );
 }

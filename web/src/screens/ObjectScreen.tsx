@@ -34,7 +34,8 @@ const SHOWN_EVENTS = 60;
 
 /** Shows the copies and the events of the object with the given name, and its actions. */
 export function ObjectScreen({ name }: { name: string }) {
-    const canModify = useCanModify();
+    const canPrefetch = useCanModify();
+    const canPurge = useCanModify("purge");
     const [action, setAction] = useState<Action | null>(null);
     const [round, setRound] = useState(0);
     const prefix = visiblePrefix(name);
@@ -69,19 +70,23 @@ export function ObjectScreen({ name }: { name: string }) {
                 <h1 className="key-title">{name}</h1>
                 <div className="end">
                     <Link href={linkTo("/explain", { url: name })}>Explain</Link>
-                    {canModify && prefix === null && !isUpload ? (
+                    {canPrefetch && prefix === null && !isUpload ? (
                         <button type="button" onClick={() => setAction(prefetch(keyOf(name)))}>
                             Prefetch…
                         </button>
                     ) : null}
-                    {canModify ? (
+                    {canPurge ? (
                         <button type="button" onClick={() => setAction(removal)}>
                             {removal.button}…
                         </button>
                     ) : null}
                 </div>
             </div>
-            <Panel title={object?.isUpload ? "Upload" : "Object"} note={isLive ? "" : "from events"} padded>
+            <Panel
+                title={object?.isUpload ? "Upload" : "Object"}
+                note={isLive ? "" : "from events"}
+                padded
+            >
                 {isLive && found.isLoading ? <Loading what="Loading the object" /> : null}
                 {isLive && found.failure !== null && !isMissing ? (
                     <Failed what="the object" failure={found.failure} />
@@ -186,19 +191,22 @@ function Facts({ object, localCopy, history }: FactsProps) {
             />
             <Fact name="Cached on" value={object?.edges.map(nodeName).join(" ") || NO_DATA} />
             <Fact name="Hits" value={count(object?.requests ?? null)} />
-            {object?.isUpload ? null : (<><Fact
-                name="Last fetch"
-                value={
-                    fill?.type === "fill"
-                        ? `${ago(fill.t, now)} from ${fill.from}, ${millis(fill.ms)}`
-                        : NO_DATA
-                }
-            />
-            <Fact
-                name="Prefetch reason"
-                value={prefetched === undefined ? NO_DATA : prefetchReason(prefetched)}
-            />
-</>)}
+            {object?.isUpload ? null : (
+                <>
+                    <Fact
+                        name="Last fetch"
+                        value={
+                            fill?.type === "fill"
+                                ? `${ago(fill.t, now)} from ${fill.from}, ${millis(fill.ms)}`
+                                : NO_DATA
+                        }
+                    />
+                    <Fact
+                        name="Prefetch reason"
+                        value={prefetched === undefined ? NO_DATA : prefetchReason(prefetched)}
+                    />
+                </>
+            )}
             <Fact name="CRC-32C" value={object?.hash || NO_DATA} isCode />
         </dl>
     );

@@ -53,7 +53,7 @@ public record Advice(Obstacle obstacle, Remedy remedy, @Nullable String site, St
 
     /** Returns the button that applies the remedy, if it has one. */
     List<Fix> fixes() {
-        if (site == null || remedy.button().isEmpty()) {
+        if (site == null || remedy.button().isEmpty() || change().line().isEmpty()) {
             return List.of();
         }
         return List.of(
@@ -61,7 +61,7 @@ public record Advice(Obstacle obstacle, Remedy remedy, @Nullable String site, St
                         remedy.button(),
                         remedy.text(),
                         remedy.risk(),
-                        List.of(),
+                        remedy.place() == Remedy.Place.PAGE ? List.of(path) : List.of(),
                         remedy.lines(),
                         change().line()));
     }

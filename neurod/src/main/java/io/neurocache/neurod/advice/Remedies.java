@@ -104,7 +104,8 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
                             List.copyOf(
                                     TrackingParameters.in(
                                             "?" + String.join("&", obstacle.names()))));
-            case FORM, QUERY -> forAll(obstacle.kind());
+            case FORM -> forAll(Reason.FORM, row.withoutValues());
+            case QUERY -> forAll(Reason.QUERY, forOwnQuery());
             case RANDOM_VALUE, UNLIKE_VISITORS -> forDifference(obstacle.kind());
             case CACHE_OFF -> route == null ? row : enableCache(route);
             case TOO_LARGE -> row.with(List.of(Long.toString(mebibytes() + 1)));
@@ -182,11 +183,22 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
     }
 
     /** Returns the site's own remedy if nearly all of its pages have the given obstacle. */
-    private Remedy forAll(Reason kind) {
+    private Remedy forAll(Reason kind, Remedy otherwise) {
         Everywhere pages = advisor.everywhere();
         return pages != null && pages.cause() == kind
                 ? UnfitPages.forAll(pages)
-                : kind.remedy().withoutValues();
+                : otherwise;
+    }
+
+    /**
+     * Returns the remedy for the parameters of a single page, which is all that a new site has
+     * shown. It is not offered beside an existing list, which the page's own would override.
+     */
+    private Remedy forOwnQuery() {
+        Route route = route();
+        return page != null && route != null && route.get(RouteKey.PREFETCH_QUERY).isEmpty()
+                ? UnfitPages.forParameters(route.unlistedParameters(page.key()))
+                : Reason.QUERY.remedy().withoutValues();
     }
 
     private Remedy forDifference(Reason kind) {

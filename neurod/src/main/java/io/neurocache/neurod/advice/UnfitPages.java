@@ -57,8 +57,17 @@ public final class UnfitPages {
                         + " a login, a cart or an account. Have the application show the form only"
                         + " on a page of its own.");
         }
+        return filled(pages.cause(), names);
+    }
+
+    /** Returns the remedy for one page's parameters, whose names a visitor has chosen. */
+    static Remedy forParameters(List<String> names) {
+        return filled(Reason.QUERY, names.stream().map(PageProblems::plain).toList()).forPage();
+    }
+
+    private static Remedy filled(Reason cause, List<String> names) {
         boolean isAction = names.stream().map(Tokens::lower).anyMatch(ACTIONS::contains);
-        return pages.cause().remedy().with(isAction ? List.of() : usable(names));
+        return cause.remedy().with(isAction ? List.of() : usable(names));
     }
 
     private static boolean needsSession(String action) {

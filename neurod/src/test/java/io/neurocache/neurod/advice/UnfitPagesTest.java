@@ -553,7 +553,21 @@ class UnfitPagesTest {
         rig.get("/p?id=1");
         Diagnosis found = explain(url() + "?id=1");
         assertThat(found.code()).isEqualTo("query");
-        assertThat(found.change().text()).contains("prefetch-query");
+        assertThat(found.change().text()).contains("prefetch-query", "count a vote");
+        assertThat(found.change().line()).endsWith(" prefetch-query+=id --path=/p");
+        assertThat(found.advice().fixes().getFirst().paths()).containsExactly("/p");
+    }
+
+    @Test
+    void aQueryThatMayActOrIsNotPlainGetsNoSetting() throws Exception {
+        start(GENERIC);
+        for (String query : List.of("?id=1&do=delete", "?id=1&$(id)=2")) {
+            rig.get("/p" + query);
+            Diagnosis found = explain(url() + query);
+            assertThat(found.code()).isEqualTo("query");
+            assertThat(found.change().line()).isEmpty();
+            assertThat(found.advice().fixes()).isEmpty();
+        }
     }
 
     @Test

@@ -464,12 +464,13 @@ public enum Reason {
             at(
                             SITE,
                             "If a parameter only names a page, as id does in doku.php?id=start, add"
-                                    + " it to the site's prefetch-query setting.",
+                                    + " it to the prefetch-query setting.",
                             "prefetch-query+=$")
                     .risking(
                             "Every page whose URL has only these parameters is then cached,"
                                 + " whatever their values, so no such link may count a vote or do"
-                                + " anything else.")),
+                                + " anything else.")
+                    .withButton("Cache pages with this query")),
     RANDOM_VALUE(
             lasting(ORIGIN).see("sharing.md#pages"),
             "Pages differ in every render{|, first after \"$\"}",

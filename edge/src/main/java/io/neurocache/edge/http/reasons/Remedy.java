@@ -68,6 +68,11 @@ public record Remedy(Place place, String text, String risk, List<String> lines, 
         return new Remedy(place, text, risk, lines, label);
     }
 
+    /** Returns this remedy with its settings limited to the affected page. */
+    public Remedy forPage() {
+        return new Remedy(Place.PAGE, text, risk, lines, button);
+    }
+
     /** Returns this remedy with another text. */
     public Remedy saying(String other) {
         return new Remedy(place, other, risk, lines, button);

@@ -118,7 +118,8 @@ public final class PageProblems {
         }
     }
 
-    private static String plain(String name) {
+    /** Returns a name if it is harmless in a command, and otherwise an empty string. */
+    public static String plain(String name) {
         return PLAIN_NAME.matcher(name).matches() && !UrlText.mayContainToken(name) ? name : "";
     }
 
