@@ -1,6 +1,7 @@
 import { expect, test } from "./support/fixtures.mjs";
+import { applyAndClose, capture } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, capture, follow } from "./support/page.mjs";
+import { button, follow } from "./support/page.mjs";
 
 const GUEST = { more: { "accept-language": "en" } };
 
@@ -74,12 +75,15 @@ test("the guide's command and buttons bring a wiki with sessions and queries to 
     const visit = async () => node.run(await page.locator(".now .command code").textContent());
     const apply = async (label) => {
         await button(obstacle, label).click();
-        await button(page, "Apply").click();
-        await expect(page.getByRole("dialog")).toContainText("Applied.");
-        await button(page, "Close").click();
+        await applyAndClose(page);
         await expect(obstacle).toBeHidden();
     };
-    const session = { "cache-control": "no-store", "set-cookie": "session=1" };
+    const session = {
+        "cache-control": "no-store",
+        get "set-cookie"() {
+            return `session=${crypto.randomUUID()}`;
+        },
+    };
     origin.pages["/"] = [302, { location: "/wiki.php?id=start" }];
     origin.pages["/wiki.php?id=start"] = [200, session];
     // No DNS server knows this host.

@@ -2,8 +2,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
+import { capture } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, capture, follow, keyPath } from "./support/page.mjs";
+import { button, follow, keyPath } from "./support/page.mjs";
 
 const MISSING = "No node has a copy of this object.";
 
@@ -212,6 +213,7 @@ test.describe("in a cluster", () => {
         await expect(fact(page, "State on n1")).toHaveText("cached on other nodes");
         await deleteUpload(page);
         await expect(page.getByRole("dialog")).toContainText(new RegExp(`Pending: .* n${lost}`));
+        await expect(page.getByText("but not all nodes replied")).toBeVisible();
         await capture(page, "pending");
         await cluster.restart(lost);
         await expect(page.getByRole("dialog")).toContainText("Deleted.");

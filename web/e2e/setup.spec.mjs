@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { expectAccessible } from "./support/axe.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
 import { Origin, SITE } from "./support/origin.mjs";
-import { button, capture, openByLink } from "./support/page.mjs";
+import { button, drawn, openByLink, pageWidth } from "./support/page.mjs";
 import { HAS_PEBBLE, Pebble } from "./support/pebble.mjs";
 
 const BLOG = "blog.example.com";
@@ -47,6 +47,16 @@ test.use({
     sites: "",
     nodeArguments: { of: (cluster) => ["--file-dirs", permitted(cluster)] },
 });
+
+/** Checks that the page fits a phone, and saves it at two widths in the test's output folder. */
+async function capture(page, name) {
+    for (const [device, width] of Object.entries({ phone: 375, desktop: 1280 })) {
+        await page.setViewportSize({ width, height: 800 });
+        await expect.poll(() => pageWidth(page)).toBe(width);
+        await drawn(page);
+        await page.screenshot({ path: test.info().outputPath(`${name}-${device}.png`) });
+    }
+}
 
 async function fillSite(page, { host, origin, preset, https, email }) {
     const dialog = page.getByRole("dialog");
@@ -251,7 +261,7 @@ test.describe("behind a proxy", () => {
         await capture(page, "session");
 
         // The guide's curl command sends these headers, and keeps no cookies.
-        await expect(page.locator(".command code")).toContainText("-A Mozilla/5.0");
+        await expect(page.locator(".lines code")).toContainText("-A Mozilla/5.0");
         await node.visit("/search", { times: 2, agent: "Mozilla/5.0" });
         await expect(page.locator("h1")).toContainText("That was a hit.");
     });

@@ -46,6 +46,7 @@ export function ObjectScreen({ name }: { name: string }) {
     const data = isLive && found.failure === null ? found.data : null;
     const object = readObject(data);
     const isMissing = isLive && found.failure?.status === 404;
+    const isUnsure = isLive && found.failure?.status === 504;
     const explained = useResource(isMissing ? `/admin/explain?url=${encoded}` : null, REFRESH_MS);
     const explanation = isMissing ? readExplanation(explained.data) : null;
     const history = useHistoryOf(name);
@@ -88,10 +89,11 @@ export function ObjectScreen({ name }: { name: string }) {
                 padded
             >
                 {isLive && found.isLoading ? <Loading what="Loading the object" /> : null}
-                {isLive && found.failure !== null && !isMissing ? (
+                {isLive && found.failure !== null && !isMissing && !isUnsure ? (
                     <Failed what="the object" failure={found.failure} />
                 ) : null}
                 {isMissing ? <Missing explanation={explanation} /> : null}
+                {isUnsure ? <Empty>The nodes that replied have no copy, but not all nodes replied.</Empty> : null}
                 {!isLive || object !== null ? (
                     <Facts object={object} localCopy={readLocalCopy(data)} history={history} />
                 ) : null}
@@ -115,6 +117,7 @@ function deleteUpload(name: string): Action {
         ...purge("key", name),
         title: `Delete the upload ${name}`,
         effect: "The nodes hold the only copies. Requests for it will fail until it is uploaded again.",
+        countPaths: undefined,
         confirm: "delete",
         button: "Delete",
         done: "Deleted. No node will serve the upload again.",

@@ -86,7 +86,7 @@ export function OverviewScreen() {
                             <Problems
                                 problems={problems}
                                 failing={
-                                    top.traffic?.paths.find(({ errors }) => errors > 0)?.example ??
+                                    top.traffic?.paths.find(({ errors }) => errors > 0)?.name ??
                                     null
                                 }
                                 found={found}
