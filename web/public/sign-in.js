@@ -18,6 +18,9 @@ async function signIn(secret, ifRejected) {
             window.location.reload();
         } else if (response.status === 401) {
             problem.textContent = ifRejected;
+        } else if (response.status === 403) {
+            // The token is valid, but only for one site or for uploads.
+            problem.textContent = `${await response.text()} It cannot open the dashboard.`;
         } else {
             problem.textContent = `The node responded with status ${response.status}. Try again.`;
         }

@@ -8,12 +8,10 @@ import { type Outcome, post, toLeader } from "./http";
 export interface Action {
     title: string;
     effect: string;
-    /** The API path that estimates how many objects would be removed. Only purges set it. */
-    countPath?: string;
+    /** The API paths that together estimate how many objects a purge would remove. */
+    countPaths?: readonly string[];
     /** The equivalent neuroctl command. */
     command: string;
-    /** Further commands, if the action takes more than one. */
-    moreCommands?: readonly string[];
     /** The text that the user must type to confirm the action, or null if a click is enough. */
     confirm: string | null;
     button: string;
@@ -24,55 +22,82 @@ export interface Action {
 
 export type PurgeScope = "key" | "tag" | "prefix";
 
-const UNCOUNTED =
-    "Removes every object with this tag on all nodes. The number of matching objects is not known in advance. ";
+const UNCOUNTED = "The number of matching objects is not known in advance.";
 
+const CONFIRMATION =
+    "The purge is confirmed once every node has stopped serving the purged content.";
+
+const PURGE = {
+    button: "Purge",
+    done: "Confirmed. No node will serve the purged content again.",
+};
+
+function targetOf(scope: PurgeScope, name: string) {
+    return { key: { keys: [name] }, tag: { tags: [name] }, prefix: { prefix: name } }[scope];
+}
+
+function countPaths(scope: PurgeScope, names: readonly string[]): string[] | undefined {
+    if (scope === "tag") return undefined;
+    return names.map((name) => `/admin/purge?${scope}=${encodeURIComponent(name)}`);
+}
+
+/** Purges whatever matches a name, on every site and among the uploads. */
 export function purge(scope: PurgeScope, name: string): Action {
     const flag = scope === "key" ? "" : `--${scope} `;
-    const target = { key: { keys: [name] }, tag: { tags: [name] }, prefix: { prefix: name } }[
-        scope
-    ];
+    const reach = `Removes every object with this tag, on every site. Uploads with this tag are deleted, and cannot be fetched again. ${UNCOUNTED} `;
     return {
+        ...PURGE,
         title: `Purge ${scope} ${name}`,
-        effect: `${scope === "tag" ? UNCOUNTED : ""}The purge is confirmed once every node has stopped serving the purged content.`,
-        countPath:
-            scope === "tag" ? undefined : `/admin/purge?${scope}=${encodeURIComponent(name)}`,
+        effect: (scope === "tag" ? reach : "") + CONFIRMATION,
+        countPaths: countPaths(scope, [name]),
         command: `neuroctl cache purge ${flag}${shellQuote(name)}`,
         confirm: scope === "prefix" ? name : null,
-        button: "Purge",
-        done: "Confirmed. No node will serve the purged content again.",
-        run: () => post("/purge", target),
+        run: () => post("/purge", targetOf(scope, name)),
     };
 }
 
 /**
- * Purges every page of a site. A prefix cannot express a wildcard host, so a site with such a host
- * is purged together with all other sites.
+ * Works like {@link purge}, but the node keeps the purge within the site that has these hosts.
+ * `origin` is put in front of a path. If it is empty, a path stands for each of the hosts.
  */
-export function purgeSite(hosts: readonly string[]): Action {
-    const isExact = hosts.length > 0 && !hosts.some((host) => host.startsWith("*"));
-    const [prefix = "https://*", ...more] = isExact ? hosts.map((host) => `https://${host}/`) : [];
-    const first = purge("prefix", prefix);
-    const others = more.map((each) => purge("prefix", each));
-    const scope = isExact
-        ? `Removes everything that is cached for ${hosts.join(", ")}.`
-        : "This site has no fixed list of hosts, so this removes the cached pages of all sites.";
+export function purgeOnSite(
+    hosts: readonly string[],
+    scope: PurgeScope,
+    typed: string,
+    origin: string,
+): Action {
+    const [site = ""] = hosts;
+    const isPath = scope !== "tag" && /^\/(?!\/)/.test(typed);
+    const name = isPath ? origin + typed : typed;
+    const urls = isPath && origin === "" ? hosts.map((host) => host + name) : [name];
+    const anywhere = purge(scope, name);
+    const reach = `Only pages and files of ${namesOf(hosts)} are removed.`;
     return {
-        ...first,
-        title: `Purge ${isExact ? hosts[0] : "all sites"}`,
-        effect: `${scope} Objects under /cache/ are kept. The origin will receive more requests until the cache has filled again.`,
-        countPath: undefined,
-        moreCommands: others.map(({ command }) => command),
-        confirm: null,
-        run: async () => {
-            // Nodes apply purges in order, so the last confirmation also covers the earlier purges.
-            let outcome = await first.run();
-            for (const each of others) {
-                if (outcome.ok) outcome = await each.run();
-            }
-            return outcome;
-        },
+        ...anywhere,
+        title: `Purge ${scope === "key" ? "" : `${scope} `}${name}`,
+        effect: [reach, ...(scope === "tag" ? [UNCOUNTED] : []), CONFIRMATION].join(" "),
+        countPaths: countPaths(scope, urls),
+        command: `${anywhere.command} --site ${shellQuote(site)}`,
+        confirm: scope === "prefix" ? typed : null,
+        run: () => post("/purge", { ...targetOf(scope, name), site }),
     };
+}
+
+/** Purges every page and file of the site that has these hosts. */
+export function purgeSite(hosts: readonly string[]): Action {
+    const [site = ""] = hosts;
+    return {
+        ...PURGE,
+        title: `Purge ${namesOf([site])}`,
+        effect: `Removes everything that is cached for ${namesOf(hosts)}. Uploads are kept. The origin will receive more requests until the cache has filled again.`,
+        command: `neuroctl cache purge --all --site ${shellQuote(site)}`,
+        confirm: null,
+        run: () => post("/purge", { all: true, site }),
+    };
+}
+
+function namesOf(hosts: readonly string[]): string {
+    return hosts.map((host) => (host === "*" ? "the default site" : host)).join(", ");
 }
 
 export function prefetch(key: string): Action {

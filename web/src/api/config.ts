@@ -1,4 +1,4 @@
-import { type Outcome, request } from "./http";
+import { NO_RESPONSE, type Outcome, request, UNREACHABLE } from "./http";
 
 /**
  * A proposed change to origins.yaml. The node edits the file as text, so that its comments and
@@ -12,11 +12,8 @@ export interface Change {
      * The query parameters that make `GET /admin/config` return the file with this change applied.
      */
     query: Record<string, string>;
-    /**
-     * The configuration version that this change expects to replace. Defaults to the current
-     * version.
-     */
-    base?: number;
+    /** The labels of the form's fields, by the settings with which the node's errors begin. */
+    fields?: Record<string, string>;
     /** The equivalent neuroctl commands, one on each line, or an empty string if there are none. */
     command: string;
 }
@@ -42,6 +39,10 @@ export interface Preview {
     patch: string;
     /** The problems that do not prevent the change, such as an unreachable origin. */
     warnings: string[];
+    /** The access rules that the change removes from sites that remain. */
+    dropped_access: string[];
+    /** The dashboard's host name if a site would take it over, or else an empty string. */
+    lost_host: string;
 }
 
 export interface Applied {
@@ -51,24 +52,37 @@ export interface Applied {
 
 const PATH = "/admin/config";
 
-export function preview({ query, base: given }: Change): Promise<Outcome<Preview>> {
-    return attempt(async () => {
+export async function preview({ query, fields }: Change): Promise<Outcome<Preview>> {
+    const outcome = await attempt(async () => {
         // Fetch the current version first. If someone applies a new version between these two
         // requests, the base is then out of date and the node rejects the change.
         const current = await send({});
         const text = await (await send(query)).text();
         // Use only the digits of the ETag, because a compressing proxy may add the weak prefix W/.
-        const base = given ?? Number(current.headers.get("etag")?.replace(/\D/g, ""));
+        const base = Number(current.headers.get("etag")?.replace(/\D/g, ""));
         const checked = await send({ "dry-run": "true" }, replacing(base, text));
-        const { changes, refusal, file, patch, warnings } = (await checked.json()) as Preview;
-        const replaced = await current.text();
-        return { text, base, replaced, changes, refusal, file, patch, warnings };
+        const found = (await checked.json()) as Preview;
+        return { ...found, text, base, replaced: await current.text() };
     });
+    return outcome.ok ? outcome : { ...outcome, message: withLabels(outcome.message, fields) };
 }
 
-/** Applies `text` as the new origins.yaml. Fails if `base` is no longer the current version. */
-export function apply(text: string, base: number): Promise<Outcome<Applied>> {
-    return attempt(async () => (await send({}, replacing(base, text))).json());
+/** Replaces the setting at the start of each error with the label of its field. */
+function withLabels(errors: string, fields: Record<string, string> = {}): string {
+    return errors.replace(/^[\w-]+(?=:| ")/gm, (key) => fields[key] ?? key);
+}
+
+/**
+ * Applies `text` as the new origins.yaml. Fails if `base` is no longer the current version. If the
+ * reply is lost, the request is sent again, and the node reports the outcome of the first attempt.
+ */
+export async function apply(text: string, base: number): Promise<Outcome<Applied>> {
+    const put = () => attempt<Applied>(async () => (await send({}, replacing(base, text))).json());
+    const first = await put();
+    const outcome = first.ok || first.status !== NO_RESPONSE ? first : await put();
+    if (outcome.ok || outcome.status !== NO_RESPONSE) return outcome;
+    const doubt = "The change may have been made. Try again to find out; it is never made twice.";
+    return { ...outcome, message: `${outcome.message} ${doubt}` };
 }
 
 function replacing(base: number, body: string): RequestInit {
@@ -86,7 +100,7 @@ async function attempt<T>(run: () => Promise<T>): Promise<Outcome<T>> {
         return { ok: true, value: await run() };
     } catch (error) {
         const { message, cause } = error as Error;
-        const status = typeof cause === "number" ? cause : 0;
-        return { ok: false, status, code: `HTTP ${status}`, message };
+        if (typeof cause !== "number") return UNREACHABLE;
+        return { ok: false, status: cause, code: `HTTP ${cause}`, message };
     }
 }

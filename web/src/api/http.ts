@@ -5,7 +5,18 @@ export type Outcome<T> =
     { ok: true; value: T } | { ok: false; status: number; code: string; message: string };
 
 /** The status that is reported when no response was received. */
-const NO_RESPONSE = 0;
+export const NO_RESPONSE = 0;
+
+/** Browsers give no reason for a missing response, only words such as "Failed to fetch". */
+export const UNREACHABLE: Outcome<never> = {
+    ok: false,
+    status: NO_RESPONSE,
+    code: "Unreachable",
+    message: "No reply arrived from the node.",
+};
+
+/** The statuses that the node explains in plain text. A proxy may send them with a page of HTML. */
+const EXPLAINED = [400, 403, 413, 503];
 
 /**
  * The name of both the header and the localStorage item that hold the session key. It must match
@@ -30,8 +41,19 @@ export async function request(path: string, init: RequestInit = {}): Promise<Res
     const response = await fetch(path, { ...init, headers, credentials: "same-origin" });
     const next = response.headers.get(SESSION);
     if (next !== null && path === "/admin/session") localStorage.setItem(SESSION, next);
-    if (response.status === SHARED_HOST) window.location.reload();
+    if (response.status === SHARED_HOST) reloadAfterDialog();
     return response;
+}
+
+function reload(): void {
+    window.location.reload();
+}
+
+/** Lets the user read the result of the change that has taken the host name away. */
+function reloadAfterDialog(): void {
+    const dialog = document.querySelector("dialog[open]");
+    if (dialog === null) reload();
+    else dialog.addEventListener("close", reload);
 }
 
 export async function call(path: string, init: RequestInit = {}): Promise<Outcome<unknown>> {
@@ -39,15 +61,15 @@ export async function call(path: string, init: RequestInit = {}): Promise<Outcom
         const response = await request(path, init);
         const text = await response.text();
         if (response.ok) return { ok: true, value: jsonOrNull(text) };
-        // Some endpoints describe an invalid request in plain text instead of JSON.
         const body = jsonOrNull(text);
-        if (response.status === 400 && body === null && text !== "") {
-            return { ok: false, status: 400, code: "InvalidRequest", message: text.trim() };
+        const { status } = response;
+        if (EXPLAINED.includes(status) && body === null && /^[^<]/.test(text)) {
+            const code = status === 400 ? "InvalidRequest" : `HTTP ${status}`;
+            return { ok: false, status, code, message: text.trim() };
         }
-        return failure(response.status, body);
-    } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
-        return { ok: false, status: NO_RESPONSE, code: "Unreachable", message };
+        return failure(status, body);
+    } catch {
+        return UNREACHABLE;
     }
 }
 
@@ -153,8 +175,7 @@ export async function history(): Promise<Outcome<WireEvent[]>> {
         const response = await request(`/wire/history?bytes=${JOURNAL_BYTES}`);
         if (!response.ok) return failure(response.status, null);
         return { ok: true, value: parseLines(await response.text()).events };
-    } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
-        return { ok: false, status: NO_RESPONSE, code: "Unreachable", message };
+    } catch {
+        return UNREACHABLE;
     }
 }

@@ -1,12 +1,13 @@
 import { type FormEvent, useEffect, useState } from "react";
 import type { Action } from "../api/actions";
-import { call } from "../api/http";
+import { NO_RESPONSE } from "../api/http";
 import { isObject } from "../api/wire";
-import { describePending, describeRemoval } from "../domain/objects";
+import { describePending } from "../domain/objects";
+import { type Estimate, useEstimate } from "../store/estimate";
 import { useResource } from "../store/hooks";
 import { loadScope } from "../store/session";
 import { Command } from "./CopyButton";
-import { Modal } from "./Modal";
+import { Modal, useFocusAfter } from "./Modal";
 
 /** Asks the user to confirm an action, showing its effect and the equivalent neuroctl command. */
 export function ActionDialog({ action, onClose }: { action: Action | null; onClose: () => void }) {
@@ -17,6 +18,9 @@ export function ActionDialog({ action, onClose }: { action: Action | null; onClo
     );
 }
 
+const LOST_REPLY =
+    "No reply arrived from the node, so this may or may not have been done. It is safe to try again.";
+
 type Progress =
     | { kind: "confirming" }
     | { kind: "running" }
@@ -26,7 +30,11 @@ type Progress =
 function Confirmation({ action, onClose }: { action: Action; onClose: () => void }) {
     const [typed, setTyped] = useState("");
     const [progress, setProgress] = useState<Progress>({ kind: "confirming" });
-    const isConfirmed = action.confirm === null || typed === action.confirm;
+    const estimate = useEstimate(action.countPaths);
+    const isConfirmed =
+        !estimate?.isInvalid && (action.confirm === null || typed === action.confirm);
+    const isOver = progress.kind === "done" || progress.kind === "failed";
+    const closeButton = useFocusAfter(isOver ? progress : null);
     const run = async (event: FormEvent) => {
         event.preventDefault();
         if (!isConfirmed || progress.kind === "running") return;
@@ -38,18 +46,20 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
         }
         const isForbidden = outcome.status === 401 || outcome.status === 403;
         if (isForbidden) void loadScope();
-        const error = isForbidden ? `Forbidden: ${outcome.message}` : outcome.message;
+        const error = outcome.status === NO_RESPONSE ? LOST_REPLY : outcome.message;
         setProgress({ kind: "failed", error });
     };
     return (
         <form className="stack" onSubmit={(event) => void run(event)}>
-            {action.countPath === undefined ? null : <PurgeEstimate path={action.countPath} />}
+            {estimate === null || progress.kind === "done" ? null : (
+                <p role="status" className={estimate.isInvalid ? "message" : undefined}>
+                    {estimate.text}
+                </p>
+            )}
             <p>{action.effect}</p>
             <div>
                 <p className="soft">Equivalent command:</p>
-                {[action.command, ...(action.moreCommands ?? [])].map((line) => (
-                    <Command key={line} line={line} />
-                ))}
+                <Command line={action.command} />
             </div>
             {action.confirm === null || progress.kind === "done" ? null : (
                 <label>
@@ -68,12 +78,12 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
             <div role="status">
                 {progress.kind === "failed" ? <p className="message">{progress.error}</p> : null}
                 {progress.kind === "done" ? (
-                    <Result action={action} response={progress.response} />
+                    <Result action={action} response={progress.response} estimate={estimate} />
                 ) : null}
             </div>
             <div className="dialog-end">
-                <button type="button" onClick={onClose}>
-                    {progress.kind === "done" ? "Close" : "Cancel"}
+                <button type="button" ref={closeButton} onClick={onClose}>
+                    {isOver ? "Close" : "Cancel"}
                 </button>
                 {progress.kind === "done" ? null : (
                     <button
@@ -90,10 +100,19 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
     );
 }
 
+const NO_MATCH =
+    "Nothing was removed, because no cached object matches. Check the spelling, including the host and the port.";
+
 const PENDING_POLL_MS = 1_000;
 
+interface ResultProps {
+    action: Action;
+    response: unknown;
+    estimate: Estimate | null;
+}
+
 /** Reports the result of an action. A pending purge is polled until it is confirmed. */
-function Result({ action, response }: { action: Action; response: unknown }) {
+function Result({ action, response, estimate }: ResultProps) {
     const [pending, setPending] = useState(describePending(response));
     const { index, found } = isObject(response) ? response : {};
     const { data } = useResource(pending === null ? null : `/purge/${index}`, PENDING_POLL_MS);
@@ -101,35 +120,8 @@ function Result({ action, response }: { action: Action; response: unknown }) {
         if (data !== null) setPending(describePending(data));
     }, [data]);
     if (pending !== null) return <p className="message">{pending}</p>;
-    return (
-        <p className="message good">
-            {found === false
-                ? "The object was not cached on any node under this exact name."
-                : (action.done ?? "Done. See the Events page for details.")}
-        </p>
-    );
-}
-
-/**
- * How long to wait for the estimate of affected objects. The user can confirm the purge without an
- * estimate.
- */
-const ESTIMATE_MS = 3_000;
-
-function PurgeEstimate({ path }: { path: string }) {
-    const [text, setText] = useState("Counting the affected objects…");
-    useEffect(() => {
-        const abort = new AbortController();
-        const timer = setTimeout(() => abort.abort(), ESTIMATE_MS);
-        let isMounted = true;
-        void call(path, { signal: abort.signal }).then((outcome) => {
-            clearTimeout(timer);
-            if (isMounted) setText(describeRemoval(outcome.ok ? outcome.value : null));
-        });
-        return () => {
-            isMounted = false;
-            abort.abort();
-        };
-    }, [path]);
-    return <p role="status">{text}</p>;
+    if (found === false || (found === undefined && estimate?.isEmpty)) {
+        return <p className="notice">{NO_MATCH}</p>;
+    }
+    return <p className="message good">{action.done ?? "Done. See the Events page for details."}</p>;
 }

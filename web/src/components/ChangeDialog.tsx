@@ -3,7 +3,7 @@ import { type Applied, apply, type Change, type Preview, preview } from "../api/
 import type { Outcome } from "../api/http";
 import { shellQuote } from "../domain/shellQuote";
 import { Command, CopyButton } from "./CopyButton";
-import { Modal } from "./Modal";
+import { Modal, useFocusAfter } from "./Modal";
 
 /**
  * Shows a change to origins.yaml, applies it on all nodes, and offers to undo it. If the node reads
@@ -43,15 +43,13 @@ export function Review({ change, onClose, onBack }: ReviewProps) {
     const isSame = shown?.changes.length === 0;
     const result = undone ?? applied;
     const isRefused = shown !== null && shown.refusal !== "";
+    const hasMoved = applied !== null && shown?.lost_host !== "";
+    const closeButton = useFocusAfter(shown === null || isBusy ? null : result || error || null);
     return (
         <div className="stack">
             <p>{change.effect}</p>
             {shown === null || isSame ? null : <Diff lines={shown.changes} />}
-            {shown?.warnings.map((warning) => (
-                <p key={warning} className="message">
-                    Warning: {warning}
-                </p>
-            ))}
+            {shown === null || result !== null ? null : <Warnings shown={shown} />}
             {isRefused ? <FileChange shown={shown} /> : <Commands lines={change.command} />}
             <div role="status">
                 {isSame ? (
@@ -62,6 +60,7 @@ export function Review({ change, onClose, onBack }: ReviewProps) {
                     <Result done={undone === null ? "Applied" : "Undone"} applied={result} />
                 ) : null}
             </div>
+            {hasMoved ? <Moved version={applied.version} /> : null}
             {undone === null ? null : (
                 <p className="soft">
                     Pages that are already cached remain in the cache until they expire or you purge
@@ -75,7 +74,7 @@ export function Review({ change, onClose, onBack }: ReviewProps) {
                         Back
                     </button>
                 )}
-                {shown === null || applied === null || undone !== null ? null : (
+                {shown === null || applied === null || undone !== null || hasMoved ? null : (
                     <button
                         type="button"
                         disabled={isBusy}
@@ -84,7 +83,7 @@ export function Review({ change, onClose, onBack }: ReviewProps) {
                         Undo
                     </button>
                 )}
-                <button type="button" data-autofocus="" onClick={onClose}>
+                <button type="button" ref={closeButton} data-autofocus="" onClick={onClose}>
                     {applied === null && !isRefused ? "Cancel" : "Close"}
                 </button>
                 {applied !== null || isRefused ? null : (
@@ -101,6 +100,32 @@ export function Review({ change, onClose, onBack }: ReviewProps) {
                 )}
             </div>
         </div>
+    );
+}
+
+function Warnings({ shown: { warnings, dropped_access, lost_host } }: { shown: Preview }) {
+    const all = [...warnings, ...dropped_access.map((rule) => `this drops the access rule ${rule}`)];
+    if (lost_host !== "") {
+        all.unshift(
+            `a site would take over ${lost_host}, and the dashboard cannot share a host name with a site; you would have to sign in again under another name, and could not undo the change here`,
+        );
+    }
+    return all.map((warning) => (
+        <p key={warning} className="notice">
+            Warning: {warning}.
+        </p>
+    ));
+}
+
+/** Says how to go on once a site has taken over the dashboard's host name. */
+function Moved({ version }: { version: number }) {
+    return (
+        <>
+            <p>The dashboard has moved to another host name. This prints a link that signs you in:</p>
+            <Command line="neuroctl ui" />
+            <p>To undo the change, {version > 1 ? "run:" : "remove the site there."}</p>
+            {version > 1 ? <Command line={`neuroctl config rollback ${version - 1}`} /> : null}
+        </>
     );
 }
 
@@ -164,7 +189,7 @@ function Result({ done, applied }: { done: string; applied: Applied }) {
     }
     return (
         <p className="message report">
-            {`${done} as version ${applied.version}, but some nodes are not using it:`}
+            {`${done} as version ${applied.version}, but it is not fully in effect:`}
             {failed.map(({ node, problem }) => `\nn${node}: ${problem}`)}
         </p>
     );

@@ -19,8 +19,15 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
         }
         if (!isOpen && element.open) element.close();
     }, [isOpen]);
+    const closed = () => {
+        // The button that opened the dialog may have gone, together with the site that it removed.
+        if (document.activeElement === document.body) {
+            document.querySelector("main")?.focus({ preventScroll: true });
+        }
+        onClose();
+    };
     return (
-        <dialog ref={dialog} onClose={onClose} aria-label={title}>
+        <dialog ref={dialog} onClose={closed} aria-label={title}>
             {isOpen ? (
                 <div className="dialog-body">
                     <h2>{title}</h2>
@@ -29,4 +36,16 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
             ) : null}
         </dialog>
     );
+}
+
+/**
+ * Returns a ref for the element that takes the focus whenever `outcome` changes to something other
+ * than null. The button that has led to an outcome is disabled or gone, and cannot keep the focus.
+ */
+export function useFocusAfter(outcome: unknown) {
+    const element = useRef<HTMLButtonElement>(null);
+    useEffect(() => {
+        if (outcome !== null) element.current?.focus();
+    }, [outcome]);
+    return element;
 }

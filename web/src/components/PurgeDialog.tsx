@@ -1,6 +1,7 @@
 import { type FormEvent, useState } from "react";
-import { type Action, type PurgeScope, purge, purgeSite } from "../api/actions";
-import type { Site } from "../domain/siteTraffic";
+import { type Action, type PurgeScope, purge, purgeOnSite, purgeSite } from "../api/actions";
+import { isSiteTraffic, type Site, siteName } from "../domain/siteTraffic";
+import { useResource } from "../store/hooks";
 import { Modal } from "./Modal";
 
 const WHOLE_SITE = "whole site";
@@ -8,9 +9,12 @@ type Scope = PurgeScope | typeof WHOLE_SITE;
 
 const SCOPES: readonly Scope[] = ["key", "tag", "prefix"];
 
+const LABELS = { key: "URL or key", tag: "Tag", prefix: "URL or key prefix" };
+const LABELS_ON_SITE = { key: "Path or URL", tag: "Tag", prefix: "Start of the paths or URLs" };
+
 interface PurgeDialogProps {
     isOpen: boolean;
-    /** The site that the dialog offers to purge as a whole, if any. */
+    /** The site within which every purge stays, if any. */
     site?: Site;
     onClose: () => void;
     onChosen: (action: Action) => void;
@@ -20,24 +24,44 @@ interface PurgeDialogProps {
  * Lets the user choose what to purge. The caller then asks for confirmation in a separate dialog.
  */
 export function PurgeDialog({ isOpen, site, onClose, onChosen }: PurgeDialogProps) {
+    const title = site?.hosts.length ? `Purge on ${siteName(site.site)}` : "Purge cached objects";
     return (
-        <Modal isOpen={isOpen} title="Purge cached objects" onClose={onClose}>
+        <Modal isOpen={isOpen} title={title} onClose={onClose}>
             <Choice site={site} onClose={onClose} onChosen={onChosen} />
         </Modal>
     );
 }
 
+const TRAFFIC_MS = 60_000;
+
+/**
+ * Returns the scheme and host to put in front of a path, or an empty string if the node does that
+ * itself. A site with a wildcard has any number of hosts, so that of its top path is chosen.
+ */
+function useOriginOfPaths(site: Site | undefined): string {
+    const wildcard = site?.hosts.find(({ host }) => host.startsWith("*"));
+    const query = new URLSearchParams({ site: site?.site ?? "", limit: "1" });
+    const { data } = useResource(wildcard ? `/admin/traffic?${query}` : null, TRAFFIC_MS);
+    const top = isSiteTraffic(data) ? data.paths[0]?.name : undefined;
+    return /^https?:\/\/[^/]+/.exec(top ?? wildcard?.url ?? "")?.[0] ?? "";
+}
+
 function Choice({ site, onClose, onChosen }: Omit<PurgeDialogProps, "isOpen">) {
-    const [scope, setScope] = useState<Scope>(site === undefined ? "key" : WHOLE_SITE);
-    const [name, setName] = useState("");
-    const scopes: readonly Scope[] = site === undefined ? SCOPES : [WHOLE_SITE, ...SCOPES];
     const hosts = site?.hosts.map(({ host }) => host) ?? [];
-    const isComplete = scope === WHOLE_SITE || name.trim() !== "";
+    // Routes that belong to no site have a card too, but a purge cannot be limited to them.
+    const isOnSite = hosts.length > 0;
+    const [scope, setScope] = useState<Scope>(isOnSite ? WHOLE_SITE : "key");
+    const [typed, setTyped] = useState("");
+    const origin = useOriginOfPaths(site);
+    const scopes: readonly Scope[] = isOnSite ? [WHOLE_SITE, ...SCOPES] : SCOPES;
+    const name = typed.trim();
+    const isComplete = scope === WHOLE_SITE || name !== "";
     const choose = (event: FormEvent) => {
         event.preventDefault();
         if (!isComplete) return;
         onClose();
-        onChosen(scope === WHOLE_SITE ? purgeSite(hosts) : purge(scope, name.trim()));
+        if (scope === WHOLE_SITE) onChosen(purgeSite(hosts));
+        else onChosen(isOnSite ? purgeOnSite(hosts, scope, name, origin) : purge(scope, name));
     };
     return (
         <form className="stack" onSubmit={choose}>
@@ -50,7 +74,7 @@ function Choice({ site, onClose, onChosen }: Omit<PurgeDialogProps, "isOpen">) {
                         aria-pressed={each === scope}
                         onClick={() => setScope(each)}
                     >
-                        {each === "key" && site !== undefined ? "URL" : each}
+                        {each === "key" && isOnSite ? "URL" : each}
                     </button>
                 ))}
             </fieldset>
@@ -59,16 +83,25 @@ function Choice({ site, onClose, onChosen }: Omit<PurgeDialogProps, "isOpen">) {
                     All of the site’s pages and files will be removed from the cache on every node.
                 </p>
             ) : (
-                <label>
-                    {scope === "key" ? "URL or key" : scope === "tag" ? "Tag" : "URL or key prefix"}
-                    <input
-                        type="text"
-                        data-autofocus=""
-                        value={name}
-                        onChange={(event) => setName(event.target.value)}
-                        autoComplete="off"
-                    />
-                </label>
+                <div className="field">
+                    <label>
+                        {(isOnSite ? LABELS_ON_SITE : LABELS)[scope]}
+                        <input
+                            type="text"
+                            data-autofocus=""
+                            value={typed}
+                            onChange={(event) => setTyped(event.target.value)}
+                            autoComplete="off"
+                            autoCapitalize="off"
+                            spellCheck={false}
+                        />
+                    </label>
+                    {origin === "" || scope === "tag" ? null : (
+                        <small className="soft">
+                            A path refers to {origin}. For another host, enter the full URL.
+                        </small>
+                    )}
+                </div>
             )}
             <div className="dialog-end">
                 <button type="button" onClick={onClose}>

@@ -15,8 +15,7 @@ export function SignIn({ isOpen, onClose }: { isOpen: boolean; onClose: () => vo
         event.preventDefault();
         const outcome = await signIn(token.trim());
         if (!outcome.ok) {
-            const wrong = outcome.status === 401 || outcome.status === 403;
-            setProblem(wrong ? "Invalid token." : outcome.message);
+            setProblem(outcome.status === 401 ? "Invalid token." : outcome.message);
             return;
         }
         setToken("");

@@ -26,6 +26,7 @@ interface SiteCardProps {
 
 /** Shows a site's application, origins and certificate, its traffic, and its actions. */
 export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: SiteCardProps) {
+    const canPurge = useCanModify("purge");
     const canModify = useCanModify();
     const name = siteName(site.site);
     const origins = new Set(site.hosts.flatMap((host) => host.origins.map(shortOrigin)));
@@ -63,13 +64,13 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
                         Sent <b>{bytes(site.bytes)}</b>
                     </span>
                 </p>
-                {canModify ? (
+                {canPurge ? (
                     <div className="buttons">
                         <button type="button" onClick={onPurge}>
                             Purge…
                         </button>
                         {/* Routes that belong to no site are reported as a site without hosts. */}
-                        {site.hosts.length === 0 ? null : (
+                        {site.hosts.length === 0 || !canModify ? null : (
                             <>
                                 <button type="button" onClick={onChange}>
                                     Change…

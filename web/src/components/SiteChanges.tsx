@@ -1,12 +1,10 @@
 import { type FormEvent, type ReactNode, useState } from "react";
 import type { Change } from "../api/config";
-import { call } from "../api/http";
-import { LIFETIMES, type LifetimeKey, rollBack, setLifetime } from "../domain/changes";
-import { useCanModify, useResource } from "../store/hooks";
+import { LIFETIMES, type LifetimeKey, setLifetime } from "../domain/changes";
+import { useCanModify } from "../store/hooks";
 import { Modal } from "./Modal";
+import { RestoreDialog, useVersions } from "./RestoreDialog";
 
-const HISTORY = "/admin/config/history";
-const HISTORY_MS = 5_000;
 const TITLE = "Change a lifetime";
 
 interface SiteChangesProps {
@@ -22,14 +20,8 @@ interface SiteChangesProps {
 export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
     const canModify = useCanModify();
     const [isFormOpen, setFormOpen] = useState(false);
-    const { data } = useResource(canModify ? HISTORY : null, HISTORY_MS);
-    const last = lastVersion(data);
-    // Fetch the version again, because the polled value may predate a recent change. Falling back
-    // to the polled value is safe, since the node refuses to undo any version but the latest.
-    const undo = async (polled: number) => {
-        const history = await call(HISTORY);
-        onChosen(rollBack(lastVersion(history.ok ? history.value : null) ?? polled));
-    };
+    const [isRestoring, setRestoring] = useState(false);
+    const { versions } = useVersions(canModify);
     const choose = (event: FormEvent<HTMLFormElement>) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
@@ -39,19 +31,22 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
     };
     return (
         <div className="buttons">
-            {site === "" ? null : (
-                <button type="button" disabled={!canModify} onClick={() => setFormOpen(true)}>
+            {canModify && site !== "" ? (
+                <button type="button" onClick={() => setFormOpen(true)}>
                     {TITLE}
                 </button>
-            )}
-            <button type="button" disabled={!canModify} onClick={onAdd}>
-                Add a site
-            </button>
-            {last === undefined ? null : (
-                <button type="button" disabled={!canModify} onClick={() => void undo(last)}>
-                    Undo the last change
+            ) : null}
+            {canModify ? (
+                <button type="button" onClick={onAdd}>
+                    Add a site
                 </button>
-            )}
+            ) : null}
+            {canModify && versions.length > 0 ? (
+                <button type="button" onClick={() => setRestoring(true)}>
+                    Restore a version
+                </button>
+            ) : null}
+            <RestoreDialog isOpen={isRestoring} onClose={() => setRestoring(false)} onChosen={onChosen} />
             <Modal isOpen={isFormOpen} title={TITLE} onClose={() => setFormOpen(false)}>
                 <form className="stack" onSubmit={choose}>
                     {LIFETIME}
@@ -67,10 +62,6 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
             </Modal>
         </div>
     );
-}
-
-function lastVersion(history: unknown): number | undefined {
-    return (history as { versions: { version: number }[] } | null)?.versions[0]?.version;
 }
 
 function field(name: string, label: string, example: string, required = true): ReactNode {

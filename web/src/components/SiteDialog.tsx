@@ -1,7 +1,8 @@
 import { type FormEvent, useEffect, useId, useState } from "react";
 import type { Change } from "../api/config";
 import { call, type Outcome } from "../api/http";
-import { addSite, changeSite, choicesOf, NEW_SITE, type SiteChoices } from "../domain/changes";
+import { addSite, changeSite, choicesOf, listenersOf, placesFor, SITE_FIELDS, type SiteChoices } from "../domain/changes";
+import { describeListeners, isPublic, listenersAt, type Place } from "../domain/listeners";
 import type { Host, SiteList } from "../domain/siteTraffic";
 import { Review } from "./ChangeDialog";
 import { Modal } from "./Modal";
@@ -47,8 +48,13 @@ interface SiteFormProps {
 }
 
 function SiteForm({ list, current, onClose }: SiteFormProps) {
-    const before = current === undefined ? NEW_SITE : choicesOf(current, list.acme);
-    const [choices, setChoices] = useState(before);
+    const before = choicesOf(current, list);
+    const [entered, setEntered] = useState(before);
+    // A site must be able to stay where it is for as long as its choice for HTTPS is the same.
+    const stays = current !== undefined && entered.https === before.https;
+    const places = [...new Set([...(stays ? [before.place] : []), ...placesFor(entered, list)])];
+    const place = places.includes(entered.place) ? entered.place : (places[0] ?? before.place);
+    const choices = { ...entered, place };
     const [change, setChange] = useState<Change | null>(null);
     if (change !== null) {
         return <Review change={change} onClose={onClose} onBack={() => setChange(null)} />;
@@ -57,9 +63,9 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
         event.preventDefault();
         setChange(current === undefined ? addSite(choices) : changeSite(before, choices));
     };
-    const bind = (name: keyof SiteChoices) => ({
+    const bind = (name: Exclude<keyof SiteChoices, "listeners">) => ({
         value: choices[name],
-        onChange: (value: string) => setChoices({ ...choices, [name]: value }),
+        onChange: (value: string) => setEntered({ ...entered, [name]: value }),
     });
     const keepsPreset =
         current !== undefined &&
@@ -69,10 +75,10 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
     return (
         <form className="stack" onSubmit={submit}>
             {current === undefined ? (
-                <Field label="Host name" example="example.com" isFirst {...bind("host")} />
+                <Field label={SITE_FIELDS.host} example="example.com" isFirst {...bind("host")} />
             ) : null}
             <Field
-                label="Origin server or folder"
+                label={SITE_FIELDS.origin}
                 example="localhost:3000"
                 hint="The address of your application, or the full path of a folder on the node."
                 isFirst={current !== undefined}
@@ -80,7 +86,7 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
                 {...bind("origin")}
             />
             <Field
-                label="Preset"
+                label={SITE_FIELDS.preset}
                 options={presetOptions(list)}
                 hint={keepsPreset ? KEPT_PRESET : presetHint(choices.preset, current)}
                 isWarning={keepsPreset}
@@ -98,12 +104,22 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
             )}
             {choices.https === "acme" && !list.acme ? (
                 <Field
-                    label="Your email address"
+                    label={SITE_FIELDS.acme}
                     type="email"
                     example="you@example.com"
                     hint="By entering it, you accept the terms of Let's Encrypt, which then issues certificates for all sites."
                     {...bind("email")}
                 />
+            ) : null}
+            <Field
+                label={SITE_FIELDS.listen}
+                options={Object.fromEntries(places.map((each) => [each, placeName(each, before)]))}
+                hint={reachHint(listenersOf(choices))}
+                isWarning={isPublic(listenersOf(choices))}
+                {...bind("place")}
+            />
+            {place === "local" || place === "port" ? (
+                <Field label="Port" example="8088" {...bind("port")} />
             ) : null}
             <div className="dialog-end">
                 <button type="button" onClick={onClose}>
@@ -115,6 +131,20 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
             </div>
         </form>
     );
+}
+
+function placeName(place: Place, { listeners }: SiteChoices): string {
+    if (place === "local") return "This machine only";
+    if (place === "port") return "Another port of all addresses";
+    const name = describeListeners(place === "unchanged" ? listeners : listenersAt(place, true, ""));
+    return name.charAt(0).toUpperCase() + name.slice(1);
+}
+
+function reachHint(listeners: readonly string[]): string {
+    if (listeners.length === 0) return "Visitors arrive on the same port as this dashboard.";
+    return isPublic(listeners)
+        ? "The site will be public: anyone who can reach the nodes can visit it."
+        : "Other machines cannot reach the site.";
 }
 
 const KEPT_PRESET =
@@ -145,7 +175,7 @@ function httpsOptions({ acme }: SiteList): Record<string, string> {
 
 const HTTPS_HINTS = {
     acme: "The host's DNS records must point to the nodes, and ports 80 and 443 must be open. Applications such as WordPress must also be told to trust X-Forwarded-Proto.",
-    own: "For a proxy that provides HTTPS, or a cert file in origins.yaml.",
+    own: "For a proxy that provides HTTPS and is in trusted-proxies, or a cert file in origins.yaml. Without either, browsers warn of an untrusted certificate.",
     off: "Visitors are not redirected to HTTPS.",
 };
 

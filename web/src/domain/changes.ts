@@ -1,6 +1,7 @@
 import type { Change } from "../api/config";
+import { describeListeners, hasHttps, isPublic, isStandard, listenersAt, type Place } from "./listeners";
 import { shellQuote } from "./shellQuote";
-import type { Host } from "./siteTraffic";
+import type { Host, SiteList } from "./siteTraffic";
 
 /**
  * The origins.yaml settings that control how long responses are cached, ordered from safest to
@@ -36,19 +37,51 @@ export interface SiteChoices {
     https: "acme" | "own" | "off";
     /** The address with which to turn ACME on, or an empty string if it is on already. */
     email: string;
+    place: Place;
+    /** The port, if the place needs one. */
+    port: string;
+    /** The listeners that the site has, or would get, if its place stays unchanged. */
+    listeners: readonly string[];
 }
 
-export const NEW_SITE: SiteChoices = {
-    host: "",
-    origin: "",
-    preset: "auto",
-    https: "acme",
-    email: "",
+export const SITE_FIELDS = {
+    host: "Host name",
+    origin: "Origin server or folder",
+    preset: "Preset",
+    acme: "Your email address",
+    listen: "Listen on",
 };
 
-export function choicesOf({ host, settings }: Host, hasAcme: boolean): SiteChoices {
-    const https = settings.http === "serve" ? "off" : hasAcme ? "acme" : "own";
-    return { host, origin: settings.origins.join(", "), preset: settings.preset, https, email: "" };
+/** Returns the values with which the form starts, for a new site if `site` is undefined. */
+export function choicesOf(site: Host | undefined, list: SiteList): SiteChoices {
+    const usual = { email: "", place: "unchanged", port: "8088" } as const;
+    if (site === undefined) {
+        const listeners = list.listen;
+        return { ...usual, host: "", origin: "", preset: "auto", https: "acme", listeners };
+    }
+    const { origins, preset, http, listen } = site.settings;
+    const https = http === "serve" ? "off" : list.acme ? "acme" : "own";
+    const origin = origins.join(", ");
+    return { ...usual, host: site.host, origin, preset, https, listeners: listen };
+}
+
+/**
+ * Returns the places at which a site works with its choice for HTTPS, the most likely one first.
+ * An automatic certificate needs the standard ports, unless the site has an HTTPS listener already.
+ */
+export function placesFor({ https, listeners }: SiteChoices, list: SiteList): Place[] {
+    const isProxied = listeners.length === 0 || list.trusted_proxies.length > 0;
+    const mayStay = https === "off" || hasHttps(listeners) || (isProxied && (https === "own" || list.acme));
+    return [
+        ...(mayStay ? (["unchanged"] as const) : []),
+        ...(isStandard(listeners) ? [] : (["standard"] as const)),
+        ...(https === "acme" && !list.acme ? [] : (["local", "port"] as const)),
+    ];
+}
+
+/** Returns the listeners on which a site will be served. */
+export function listenersOf({ place, port, https, listeners }: SiteChoices): readonly string[] {
+    return place === "unchanged" ? listeners : listenersAt(place, https !== "off", port);
 }
 
 export function addSite(choices: SiteChoices): Change {
@@ -60,14 +93,23 @@ export function addSite(choices: SiteChoices): Change {
         ...(choices.https === "off" ? ["http=serve"] : []),
     ];
     const acme = emailOf(choices);
+    const listeners = listenersOf(choices);
+    const listen = choices.place === "unchanged" ? [] : [listeners.join()];
+    const options = [
+        ...(acme === "" ? [] : ["--acme", acme]),
+        ...listen.flatMap((urls) => ["--listen", urls]),
+    ];
     const commands = [
-        neuroctl("site", "add", host, origin, ...(acme === "" ? [] : ["--acme", acme])),
+        neuroctl("site", "add", host, origin, ...options),
         ...(set.length === 0 ? [] : [neuroctl("site", "set", host, ...set)]),
     ];
+    const all = [...set, ...listen.map((urls) => `listen=${urls}`)];
+    const next = isPublic(listeners) ? " Point its DNS records at the nodes." : "";
     return {
         title: `Add ${host}`,
-        effect: `All nodes will serve ${host}. Point its DNS records at the nodes.`,
-        query: { add: host, origin, set: set.join("\n"), acme },
+        effect: `All nodes will serve ${host} on ${describeListeners(listeners)}.${next}`,
+        query: { add: host, origin, set: all.join("\n"), acme },
+        fields: SITE_FIELDS,
         command: commands.join("\n"),
     };
 }
@@ -86,14 +128,18 @@ export function changeSite(before: SiteChoices, after: SiteChoices): Change {
     }
     if (before.https !== "off" && after.https === "off") set.push("http=serve");
     if (before.https === "off" && after.https !== "off") unset.push("http");
+    if (after.place !== "unchanged") set.push(`listen=${listenersOf(after).join()}`);
     const acme = emailOf(after);
     const words = [...set, ...unset.flatMap((key) => ["--unset", key])];
+    const effect = isMoved
+        ? "All nodes will use the new origin. The site keeps its other settings and routes."
+        : "All nodes will use the new settings.";
+    const place = `The site will be served only on ${describeListeners(listenersOf(after))}.`;
     return {
         title: `Change ${site === "*" ? "the default site" : site}`,
-        effect: isMoved
-            ? "All nodes will use the new origin. The site keeps its other settings and routes."
-            : "All nodes will use the new settings.",
+        effect: after.place === "unchanged" ? effect : `${effect} ${place}`,
         query: { site, set: set.join("\n"), unset: unset.join("\n"), acme },
+        fields: SITE_FIELDS,
         // No command turns ACME on for an existing site.
         command: acme === "" && words.length > 0 ? neuroctl("site", "set", site, ...words) : "",
     };
@@ -113,7 +159,7 @@ export function removeSite(hosts: readonly Host[]): Change {
     const name = names.map((host) => (host === "*" ? "the default site" : host)).join(", ");
     return {
         title: `Remove ${name}`,
-        effect: `All nodes will stop serving ${name}. You can undo this.`,
+        effect: `${name === "the default site" ? "The default site" : `The site ${name}`} and its settings will be removed from all nodes. You can undo this.`,
         query: { remove: names.join() },
         command: neuroctl("site", "remove", names.join()),
     };
@@ -129,16 +175,16 @@ export function setLifetime(site: string, path: string, key: LifetimeKey, time: 
         title: `Cache ${site === "*" ? path || "the default site" : site + path} for ${time}`,
         effect: `${LIFETIMES[key].effect} Pages that are already cached keep their old lifetime unless you purge them.`,
         query: { site, path, set },
+        fields: { path: "Paths", [key]: "Lifetime" },
         command: neuroctl("site", "set", site, set, ...(path === "" ? [] : ["--path", path])),
     };
 }
 
-export function rollBack(version: number): Change {
+export function restore(version: number): Change {
     return {
-        title: `Undo version ${version}`,
-        effect: "All nodes will use the origins.yaml from before the last change. Pages that are already cached remain in the cache until they expire or you purge them.",
-        query: { version: String(version - 1) },
-        base: version,
-        command: neuroctl("config", "rollback", String(version - 1)),
+        title: `Restore version ${version}`,
+        effect: "All nodes will use this earlier origins.yaml, which undoes every change since. Pages that are already cached remain in the cache until they expire or you purge them.",
+        query: { version: String(version) },
+        command: neuroctl("config", "rollback", String(version)),
     };
 }

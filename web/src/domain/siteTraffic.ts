@@ -38,8 +38,8 @@ export interface Host {
      * it.
      */
     expires_ms: number;
-    /** The site's own origins, and its `preset` and `http` settings. */
-    settings: { origins: readonly string[]; preset: string; http: "serve" | "redirect" };
+    /** The site's own origins, and its `preset`, `http` and `listen` settings. */
+    settings: { origins: readonly string[]; preset: string; http: "serve" | "redirect"; listen: readonly string[] };
     /** Why the host has no trusted certificate, if it needs one. */
     missing_certificate?: { cause: string; next_step: string; order_failed: boolean } | null;
 }
@@ -50,6 +50,9 @@ export interface SiteList {
     presets: readonly { preset: string; application: string }[];
     /** Whether the cluster obtains certificates through ACME. */
     acme: boolean;
+    /** The listeners that a new site gets, such as http://0.0.0.0:80. */
+    listen: readonly string[];
+    trusted_proxies: readonly string[];
 }
 
 /** A cause of avoidable origin load or bytes, with suggested fixes. */

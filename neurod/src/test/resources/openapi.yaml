@@ -24,6 +24,7 @@ paths:
             pages: { type: string, description: The URL of a site whose pages are purged. Its static files are kept. }
             tags: { type: array, items: { type: string, maxLength: 256 }, minItems: 1, maxItems: 1000 }
             all: { const: true }
+            site: { type: string, description: "Limits the purge to the site that lists this host, or to the default site if it is *." }
             soft: { type: boolean, description: Marks the objects as stale instead of removing them. }
       responses:
         "200": &confirmed { description: The purge is confirmed and no node serves the old content anymore., json: { record: edge.handler.write.PurgeReply } }

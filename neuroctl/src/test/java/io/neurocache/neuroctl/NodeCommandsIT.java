@@ -954,7 +954,7 @@ class NodeCommandsIT {
         String patch = "--- a/o.yaml\n+++ b/o.yaml\n@@ -1 +1 @@\n-a\r\n+ü\r\n";
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "It follows a file.", "/o.yaml", patch, List.of(), List.of());
+                        List.of(), "It follows a file.", "/o.yaml", patch, List.of(), List.of(), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -974,7 +974,7 @@ class NodeCommandsIT {
             boolean isTerminal, String reply, boolean isApplied) throws IOException {
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "", "", "", List.of(), List.of("allow on a.test"));
+                        List.of(), "", "", "", List.of(), List.of("allow on a.test"), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -1001,7 +1001,7 @@ class NodeCommandsIT {
     @Test
     void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
         var checked =
-                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of());
+                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of(), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.config.StartException;
@@ -30,12 +31,16 @@ final class BindErrors {
                                 e));
     }
 
-    /** Explains why a site's listener cannot be opened. */
+    /** Explains why a site's listener cannot be opened when the node starts. */
     static StartException ofSite(ListenException e) {
+        return ofSite(e, "to use other ports, set --listen, or \"listen\" in origins.yaml");
+    }
+
+    /** Explains why a site's listener cannot be opened, and how to choose an {@code other} one. */
+    static StartException ofSite(ListenException e, String other) {
         int port = e.address().getPort();
         String where =
                 HostPort.format(e.address().getHostString(), port) + (e.isUdp() ? " (UDP)" : "");
-        String other = "to use other ports, set --listen, or \"listen\" in origins.yaml";
         String reason = e.getCause() == null ? "" : ": " + e.getCause().getMessage();
         return explain(where, port, other, e)
                 .orElseGet(
@@ -61,10 +66,7 @@ final class BindErrors {
             return Optional.of(
                     new StartException(
                             where + "permission denied",
-                            "ports below 1024 require AmbientCapabilities=CAP_NET_BIND_SERVICE in"
-                                    + " the systemd unit, or sysctl"
-                                    + " net.ipv4.ip_unprivileged_port_start=80; "
-                                    + other,
+                            PortCheck.LOW_PORTS + "; " + other,
                             e));
         }
         if (detail.contains("cannot assign") || detail.contains("unresolved")) {

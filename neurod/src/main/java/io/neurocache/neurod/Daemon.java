@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.Options;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;
@@ -374,11 +375,16 @@ public final class Daemon {
     private void announceReady(Node node, Reloader reloader, DataDirectory data) {
         HostPort shown = new HostPort(settings.listen().host(), node.edge.address().getPort());
         LOG.info("ready on http://{} and https://{}", shown, shown);
+        var greeting =
+                new Greeting(
+                        settings.id(), node.edge, node.operators, settings.origins(), System.out);
         if (!reloader.isOpen()) {
             LOG.info("not serving any sites until the cluster's configuration is active");
-        } else if (settings.options().isInteractive()) {
-            new Greeting(settings.id(), node.edge, node.operators, settings.origins(), System.out)
-                    .print(shown, node.applications, settings.arguments());
+        }
+        if (reloader.isOpen() && settings.options().isInteractive()) {
+            greeting.print(shown, node.applications, settings.arguments());
+        } else if (Options.isInTerminal()) {
+            greeting.printDashboard(shown);
         }
         reloader.warnOfIgnoredSites();
 

@@ -80,7 +80,8 @@ record Greeting(int node, Edge edge, OperatorHandler handler, Origins origins, P
         }
     }
 
-    private void printDashboard(HostPort operators) {
+    /** Prints a link that signs in to the dashboard at the given address. */
+    void printDashboard(HostPort operators) {
         String host = operators.isWildcard() ? "127.0.0.1" : operators.host();
         String authority = new HostPort(host, operators.port()).toString();
         AdminReply.Link link = handler.link(edge.accessControl().ownSignInLink(), authority);

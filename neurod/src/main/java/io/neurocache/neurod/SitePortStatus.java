@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.admin.Unavailability;
@@ -84,7 +85,7 @@ final class SitePortStatus {
     }
 
     private static String retried(ListenException failure) {
-        StartException e = BindErrors.ofSite(failure);
+        StartException e = BindErrors.ofSite(failure, PortCheck.OTHER_PORT);
         return e.getMessage() + "; " + e.hint() + "; the node will keep trying";
     }
 }

@@ -75,6 +75,12 @@ public final class CachePurgeCommand implements Action.OnEdge {
     boolean isAll;
 
     @Option(
+            names = "--site",
+            paramLabel = "NAME",
+            description = "Purge only within the site that lists this host.")
+    @Nullable String onlySite;
+
+    @Option(
             names = "--uploads",
             description = "With --all, also delete the uploads, which cannot be fetched again.")
     boolean includesUploads;
@@ -106,6 +112,10 @@ public final class CachePurgeCommand implements Action.OnEdge {
     @Override
     public void run(Io io) throws IOException {
         checkTags(io);
+        if (onlySite != null && (onlySite.isBlank() || includesUploads || isDryRun)) {
+            throw CommandException.usage(
+                    "--site requires a NAME, and cannot be combined with --uploads or --dry-run");
+        }
         OnlySite site = new OnlySite(io);
         keys = site.complete(NameList.of(keys));
         prefixes = site.complete(prefixes);
@@ -169,6 +179,9 @@ public final class CachePurgeCommand implements Action.OnEdge {
                     "cache purge requires exactly one of KEY..., --tag T, --prefix P, --pages URL"
                             + " or --all");
         }
+        if (onlySite != null) {
+            request.put("site", onlySite);
+        }
         if (includesUploads && !isAll) {
             throw CommandException.usage(
                     "--uploads can only be used with --all",
@@ -187,8 +200,8 @@ public final class CachePurgeCommand implements Action.OnEdge {
      * final message.
      */
     private String countAndConfirm(Io io) throws IOException {
-        Count count = countIfAllowed(io);
-        String site = count == null ? siteOfToken(io) : "";
+        Count count = onlySite == null ? countIfAllowed(io) : null;
+        String site = count == null ? limitingSite(io) : "";
         if (!site.isEmpty()) {
             if (includesUploads) {
                 throw new CommandException(
@@ -209,8 +222,11 @@ public final class CachePurgeCommand implements Action.OnEdge {
         return count == null ? "; a token is required to count the objects" : ": " + count;
     }
 
-    /** Returns the site to which the client's token is limited, or an empty string. */
-    private static String siteOfToken(Io io) throws IOException {
+    /** Returns the site to which the purge or the token is limited, or an empty string. */
+    private String limitingSite(Io io) throws IOException {
+        if (onlySite != null) {
+            return onlySite;
+        }
         EdgeClient.Response response = io.edge().get("/admin/session");
         String body = response.text();
         if (response.status() != 200) {

@@ -49,10 +49,19 @@ public sealed interface SiteCommand extends Action.OnEdge {
                         "Accept the Let's Encrypt terms and obtain certificates for all sites.")
         String email = "";
 
+        @Option(
+                names = "--listen",
+                paramLabel = "URL",
+                split = ",",
+                description = "Serve the site here instead, as in http://127.0.0.1:8088.")
+        List<String> listeners = new ArrayList<>();
+
         @Override
         public void run(Io io) throws IOException {
             EdgeClient node = io.edgeForWrites();
-            new ClusterOrigins(node, io).edit("add", name, "origin", origin, "acme", email);
+            String listen = listeners.isEmpty() ? "" : "listen=" + String.join(",", listeners);
+            new ClusterOrigins(node, io)
+                    .edit("add", name, "origin", origin, "acme", email, "set", listen);
             for (AdminReply.Site site : node.sites()) {
                 if (site.host().equalsIgnoreCase(HostNames.toAscii(name))) {
                     io.info("certificate: " + site.certificate());
@@ -61,7 +70,10 @@ public sealed interface SiteCommand extends Action.OnEdge {
             io.info(
                     "next: point the DNS records for "
                             + name
-                            + " to the nodes and open ports 80 (TCP) and 443 (TCP and UDP)");
+                            + " to the nodes"
+                            + (listeners.isEmpty()
+                                    ? " and open ports 80 (TCP) and 443 (TCP and UDP)"
+                                    : ", unless the site is only for this machine"));
             io.info(
                     "check the certificate with neuroctl site list and look for problems with"
                             + " neuroctl status");

@@ -1,5 +1,14 @@
 package io.neurocache.neurod.admin;
 
+import java.util.regex.Pattern;
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.handler.access.DashboardHosts;
+import io.neurocache.neurod.advice.ChangeWarnings;
+import io.neurocache.neurod.config.OriginLoops;
+import io.neurocache.neurod.config.PortCheck;
+import java.util.function.Supplier;
+import java.util.Optional;
+import io.neurocache.edge.http.address.HostPort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Sha256;
@@ -10,11 +19,8 @@ import io.neurocache.cluster.server.Fences;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
-import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
-import io.neurocache.neurod.advice.OriginReachability;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -37,12 +43,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -61,7 +65,8 @@ record ConfigApi(
         Settings settings,
         BlockingRequests requests,
         RelayApi relay,
-        Function<Origins, List<String>> portProblems) {
+        Edge edge,
+ Supplier<Origins> active) {
     /** How long to wait for the other nodes to report where their configuration comes from. */
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
@@ -178,7 +183,7 @@ record ConfigApi(
             throw new RequestException(404, NO_OWN_FILE);
         }
         try {
-            text = isEdit ? edit(text, query) : text.isBlank() ? "sites: {}\n" : text;
+            text = isEdit ? checkedEdit(text, query) : text.isBlank() ? "sites: {}\n" : text;
         } catch (IllegalArgumentException e) {
             throw new RequestException(String.valueOf(e.getMessage()));
         }
@@ -196,11 +201,30 @@ record ConfigApi(
         return version.number() == 0 ? settings.ownOrigins() : version.text();
     }
 
-    static String edit(String text, Query query) {
+    /**
+     * Edits a file, and rejects the edit if it introduces errors. These name only the setting,
+     * because their positions refer to a file that the operator has never seen.
+     */
+    private String checkedEdit(String text, Query query) throws RequestException {
+        String edited = edit(text, query);
+        // A site that has only an origin is written as HOST: ORIGIN.
+        String shortForm = "^" + Pattern.quote(query.text("add")) + " \"";
+        requireNone(
+                addedErrors(text, edited).stream()
+                        .map(error -> error.replaceFirst("^origins\\.yaml[:\\d]*: ", ""))
+                        .map(error -> error.replaceFirst(shortForm, "origin \""))
+                        .toList());
+        return edited;
+    }
+
+    private static String edit(String text, Query query) {
         String email = query.text("acme");
+        List<String> set = query.text("set").lines().toList();
+        boolean needsPorts =
+                !email.isEmpty() && set.stream().noneMatch(each -> each.startsWith("listen="));
         // The listeners come first, because they decide whether a new site redirects to HTTPS.
         SiteEditor current = new SiteEditor(text);
-        SiteEditor file = email.isEmpty() ? current : current.withHttps(query.text("site"));
+        SiteEditor file = needsPorts ? current.withHttps(query.text("site")) : current;
         if (query.values().containsKey("site") || query.values().containsKey("defaults")) {
             String host =
                     query.values().containsKey("site") ? query.text("site") : SiteEditor.ALL_SITES;
@@ -208,12 +232,9 @@ record ConfigApi(
             for (String key : query.text("unset").lines().toList()) {
                 file = file.unset(host, paths, key);
             }
-            file = file.setAll(host, paths, query.text("set").lines().toList());
+            file = file.setAll(host, paths, set);
         } else if (query.values().containsKey("add")) {
-            String host = query.text("add");
-            file =
-                    file.add(host, query.text("origin"))
-                            .setAll(host, List.of(), query.text("set").lines().toList());
+            file = file.add(query.text("add"), query.text("origin"), set.toArray(String[]::new));
         } else {
             file = file.remove(query.text("remove"));
         }
@@ -244,7 +265,7 @@ record ConfigApi(
             throw new RequestException("the file is not valid UTF-8; save it as UTF-8");
         }
         if (query.text("dry-run").equals("true")) {
-            Responses.json(exchange, preview(text));
+            Responses.json(exchange, preview(text, exchange.request().authority()));
             return;
         }
         String refusal = refusal(text);
@@ -253,19 +274,14 @@ record ConfigApi(
         }
         try {
             Origins next = settings.checkClusterOrigins(text, currentText(config.current()));
-            requireNone(portProblems.apply(next));
+            requireNone(loops(next));
+            requireNone(portProblems(next));
         } catch (ConfigException e) {
             requireNone(e.errors());
         }
         requireNone(config.sizeErrors(text));
 
-        String conflict =
-                "Another version has been applied since you read the file. Review it with neuroctl"
-                        + " config view and try again.";
-        long number =
-                config.apply(text, Long.parseLong(base))
-                        .orElseThrow(() -> new RequestException(412, conflict))
-                        .number();
+        long number = store(text, Long.parseLong(base));
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
         Map<Integer, String> problems = awaitNodes(number);
 
@@ -273,6 +289,35 @@ record ConfigApi(
         // As with a purge, 202 means that the change is committed but not in effect everywhere.
         int status = problems.values().stream().allMatch(String::isEmpty) ? 200 : 202;
         Responses.json(exchange, status, new AdminReply.ConfigApplied(number, nodes));
+    }
+
+    /**
+     * Stores a new version and returns its number. A client whose reply was lost may repeat its
+     * request, and gets the version that its first attempt has stored (RFC 9110 §13.1.1).
+     */
+    private long store(String text, long base)
+            throws RequestException, IOException, InterruptedException {
+        Optional<Version> stored = config.apply(text, base);
+        Version current = stored.isPresent() ? stored.get() : config.current();
+        if (stored.isEmpty() && (current.number() != base + 1 || !current.text().equals(text))) {
+            throw new RequestException(
+                    412,
+                    "Another version has been applied since you read the file. Review it with"
+                            + " neuroctl config view and try again.");
+        }
+        return current.number();
+    }
+
+    private List<String> loops(Origins next) {
+        var own = new HostPort(settings.listen().host(), edge.address().getPort());
+        return OriginLoops.between(active.get(), next, own);
+    }
+
+    /** Only a node without peers knows in advance that a site would lose all of its ports. */
+    private List<String> portProblems(Origins next) {
+        return members.members().size() <= 1
+                ? PortCheck.problems(active.get(), edge.openListeners(), next)
+                : List.of();
     }
 
     /**
@@ -296,7 +341,7 @@ record ConfigApi(
         return problems;
     }
 
-    private AdminReply.ConfigChecked preview(String text)
+    private AdminReply.ConfigChecked preview(String text, String authority)
             throws RequestException, IOException, InterruptedException {
         String current = currentText(config.current());
         String file = source().file();
@@ -307,51 +352,33 @@ record ConfigApi(
                         ? ""
                         : LineDiff.patch(
                                 String.valueOf(Path.of(file).getFileName()), current, text);
-        Origins old = file.isEmpty() ? parse(current) : Origins.NONE;
-        Origins next = file.isEmpty() ? parse(text) : Origins.NONE;
+        // A local file may use paths and variables that keep it from being parsed here.
+        Origins next = parse(text);
+        Origins old = next.text().isEmpty() ? Origins.NONE : parse(current);
+        requireNone(loops(next));
+        var change = new ChangeWarnings(old, next);
+        List<String> warnings = new ArrayList<>();
+        if (file.isEmpty()) {
+            warnings.addAll(change.ofOrigins(settings.id()));
+            warnings.addAll(next.warningsSince(old));
+            List<String> closed = portProblems(next);
+            warnings.addAll(
+                    closed.isEmpty()
+                            ? PortCheck.warnings(active.get(), edge.openListeners(), next)
+                            : closed);
+        }
+        warnings.addAll(change.ofSites());
+        boolean isLost =
+                new DashboardHosts(next.routes()).isShared(authority)
+                        && !edge.accessControl().hosts().isShared(authority);
         return new AdminReply.ConfigChecked(
                 LineDiff.between(current, text),
                 refusal(text),
                 file,
                 patch,
-                warnings(old, next),
-                DroppedAccess.between(old, next));
-    }
-
-    /**
-     * Warns of new origins that this node cannot connect to, of new rules that are probably
-     * mistakes, of a file that replaces all sites, and of local sites that become public.
-     */
-    private List<String> warnings(Origins old, Origins next) throws InterruptedException {
-        Routes before = old.routes();
-        Routes after = next.routes();
-        List<OriginAddress> added = new ArrayList<>(originsIn(after));
-        added.removeAll(Set.copyOf(originsIn(before)));
-        List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
-        warnings.addAll(next.warningsSince(old));
-        warnings.addAll(portProblems.apply(next));
-        Set<String> hosts = before.sites().hosts();
-        if (!hosts.isEmpty()
-                && !after.sites().hosts().isEmpty()
-                && hosts.stream().allMatch(host -> after.sites().find(host) == null)) {
-            warnings.add(
-                    "this file serves none of the current sites; neuroctl config rollback restores"
-                            + " them, and neuroctl site set changes a site without replacing it");
-        }
-        List<String> exposed =
-                DroppedAccess.published(old, next).stream()
-                        .map(host -> host.equals(HostMap.ANY) ? "the default site" : host)
-                        .toList();
-        if (!exposed.isEmpty()) {
-            warnings.add(
-                    "these sites would become reachable at more addresses (%s); give each one its own listen to keep it private"
-                            .formatted(String.join(", ", exposed)));
-        }
-        return warnings;
-    }
-
-    private static List<OriginAddress> originsIn(Routes routes) {
-        return routes.origins().stream().map(OriginAddress::withoutPath).distinct().toList();
+                warnings,
+                file.isEmpty() ? DroppedAccess.between(old, next) : List.of(),
+                isLost ? HostMap.normalized(authority) : "");
     }
 
     private Origins parse(String text) {
@@ -389,9 +416,13 @@ record ConfigApi(
      * restrictions.
      */
     private List<String> addedErrors(String current, String text) {
+        List<String> errors = errorsIn(text, current);
+        if (errors.isEmpty()) {
+            return errors;
+        }
         List<String> exempt =
                 errorsIn(current, current).stream().map(ConfigApi::withoutPosition).toList();
-        return errorsIn(text, current).stream()
+        return errors.stream()
                 .filter(error -> !exempt.contains(withoutPosition(error)))
                 .toList();
     }

@@ -40,7 +40,6 @@ import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.http.Responses;
 import io.neurocache.neurod.config.Origins;
-import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
@@ -167,10 +166,8 @@ public final class OperatorHandler implements ExchangeHandler {
                         settings,
                         configs,
                         relayApi,
-                        next ->
-                                members.members().size() <= 1
-                                        ? PortCheck.problems(origins, edge.openListeners(), next)
-                                        : List.of());
+edge,
+() -> origins);
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);

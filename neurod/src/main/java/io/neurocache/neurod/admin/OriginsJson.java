@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.http.address.HostMap;
@@ -52,7 +53,9 @@ public final class OriginsJson {
                 Stream.of(Preset.values())
                         .map(each -> new AdminReply.PresetName(each.label(), each.application()))
                         .toList(),
-                origins.acme() != null);
+                origins.acme() != null,
+                origins.defaultListeners().stream().map(Listener::url).toList(),
+                origins.routes().trustedProxies().stream().map(String::valueOf).toList());
     }
 
     /** Describes a host for a caller that does not report failed certificate orders. */
@@ -94,7 +97,8 @@ public final class OriginsJson {
                 origins.recognizable().containsAll(site.hosts())
                         ? Preset.AUTO
                         : Preset.of(site.rules()).map(Preset::label).orElse("none"),
-                site.servesHttp() ? "serve" : "redirect");
+                site.servesHttp() ? "serve" : "redirect",
+ site.listeners().stream().map(Listener::url).toList());
     }
 
     /**

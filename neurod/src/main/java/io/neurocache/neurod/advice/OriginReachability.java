@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * request is sent.
  */
 public final class OriginReachability {
-    private static final int MAX_ORIGINS = 64;
+    static final int MAX_ORIGINS = 64;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private OriginReachability() {}

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.cluster;
 
+import io.neurocache.cluster.protocol.TokenList;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseRequest;
@@ -211,6 +213,17 @@ public final class RaftCluster implements Cluster {
 
     @Override
     public void purge(Purge purge, Consumer<Outcome> callback) {
+        if (purge.target() == Purge.Target.TAGS
+                && purge.names().stream().anyMatch(SiteTags::isDerived)
+                && access.status().clusterVersion() < TokenList.SITE_SINCE) {
+            callback.accept(
+                    new Outcome.Unknown(
+                            Reason.REJECTED,
+                            "until the upgrade is finalized, a site can be purged only by URL or"
+                                    + " prefix; upgrade all nodes, and then run neuroctl cluster"
+                                    + " finalize"));
+            return;
+        }
         List<ByteString> names = purge.names().stream().map(ByteString::utf8).toList();
         // Omit the nonce when purging only URL keys. Applying such a purge twice merely causes an
         // extra fetch, which does not justify making the cluster remember the nonce.

@@ -133,6 +133,29 @@ final class ListenersReader {
         return listeners;
     }
 
+    /**
+     * Parses listeners that are written as URLs and separated by commas.
+     *
+     * @throws IllegalArgumentException if one of them is not valid
+     */
+    static List<Listener> ofUrls(String urls) {
+        List<Listener> listeners = new ArrayList<>();
+        for (String url : urls.split(",", -1)) {
+            String[] parts = url.strip().replaceFirst("/$", "").split("://", 2);
+            try {
+                Check.argument(
+                        parts.length == 2 && parts[0].matches("https?"),
+                        "must be a URL such as http://127.0.0.1:8088 or https://0.0.0.0:443");
+                Scheme scheme = parts[0].equals("http") ? Scheme.HTTP : Scheme.HTTPS;
+                listeners.add(new Listener(HostPort.parse(parts[1]), scheme, 0, List.of(), true));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        KEY + " " + ConfigErrors.quoted(url) + ": " + e.getMessage(), e);
+            }
+        }
+        return listeners;
+    }
+
     private static List<Listener> readList(YamlMapping owner) {
         List<Listener> listeners = new ArrayList<>();
         String expected = "a list such as [{ http: 80 }, { https: 443 }]";

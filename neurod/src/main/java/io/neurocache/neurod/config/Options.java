@@ -224,9 +224,14 @@ public final class Options {
      * of informational log messages. A node that a service manager starts with {@code --origins}
      * prints no summary, because the summary's sign-in link would end up in its log.
      */
-    @SuppressWarnings("SystemConsoleNull") // On JDK 25, console() is null without a terminal.
     public boolean isInteractive() {
-        return hasSites() || (has(Flag.ORIGINS) && System.console() != null);
+        return hasSites() || (has(Flag.ORIGINS) && isInTerminal());
+    }
+
+    /** Returns whether the output goes to a terminal, and not to a log. */
+    @SuppressWarnings("SystemConsoleNull") // On JDK 25, console() is null without a terminal.
+    public static boolean isInTerminal() {
+        return System.console() != null;
     }
 
     public boolean hasZone() {

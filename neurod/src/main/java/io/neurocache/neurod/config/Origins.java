@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * behind them.
  *
  * @param listeners the listeners of all sites
+ * @param defaultListeners the listeners that a site gets if it has none of its own
  * @param certificates the certificate files, for the hosts that specify them
  * @param clientAuthorities the CA files for verifying clients, for the hosts that require client
  *     certificates
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public record Origins(
         Routes routes,
         List<Listener> listeners,
+        List<Listener> defaultListeners,
         HostMap<CertificateSource.Files> certificates,
         HostMap<Path> clientAuthorities,
         @Nullable Acme acme,
@@ -53,6 +55,7 @@ public record Origins(
             new Origins(
                     Routes.NONE,
                     List.of(),
+Listener.DEFAULTS,
                     new HostMap<>(Map.of()),
                     new HostMap<>(Map.of()),
                     null,
@@ -68,6 +71,7 @@ public record Origins(
 
     public Origins {
         listeners = List.copyOf(listeners);
+defaultListeners = List.copyOf(defaultListeners);
         recognizable = Set.copyOf(recognizable);
         flaws = List.copyOf(flaws);
     }
@@ -107,6 +111,7 @@ public record Origins(
         return new Origins(
                 changed,
                 listeners,
+defaultListeners,
                 certificates,
                 clientAuthorities,
                 acme,

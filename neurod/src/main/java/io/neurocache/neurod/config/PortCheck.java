@@ -1,5 +1,7 @@
 package io.neurocache.neurod.config;
 
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
@@ -20,6 +22,16 @@ import java.util.stream.Stream;
  * so that the change cannot hold back later ones.
  */
 public final class PortCheck {
+    /** How to let an ordinary user listen on ports 80 and 443. */
+    public static final String LOW_PORTS =
+            "ports below 1024 require AmbientCapabilities=CAP_NET_BIND_SERVICE in the systemd unit,"
+                    + " or sysctl net.ipv4.ip_unprivileged_port_start=80";
+
+    /** How to move a site of a running node. */
+    public static final String OTHER_PORT =
+            "to use another port, choose it in the dashboard's form for the site, or give the site"
+                    + " a setting such as listen=http://127.0.0.1:8088 with neuroctl site set";
+
     private final Set<Listener> open;
 
     /** Why each address that has been tried cannot be opened, or an empty string if it can. */
@@ -57,6 +69,40 @@ public final class PortCheck {
             }
         }
         return problems;
+    }
+
+    /**
+     * Warns of the ports that this node cannot open, among those that a change adds to a site. Such
+     * a change is accepted, because another program may be about to release the port.
+     *
+     * @param open the listeners that the node has opened for the active configuration
+     */
+    public static List<String> warnings(Origins active, Set<Listener> open, Origins next) {
+        var ports = new PortCheck(open);
+        Map<String, Site> before = active.routes().sites().byHost();
+        Map<String, List<String>> byFailure = new LinkedHashMap<>();
+        next.routes().sites().byHost().entrySet().stream()
+                .flatMap(site -> added(before.get(site.getKey()), site.getValue()))
+                .distinct()
+                .filter(listener -> !open.contains(listener) && !ports.failure(listener).isEmpty())
+                .forEach(listener ->
+                        byFailure
+                                .computeIfAbsent(ports.failure(listener), _ -> new ArrayList<>())
+                                .add(listener.address().toString()));
+        return byFailure.entrySet().stream()
+                .map(each ->
+                        "this node cannot listen on %s: %s; %s%s"
+                                .formatted(
+                                        String.join(" or ", each.getValue()),
+                                        each.getKey(),
+                                        each.getKey().contains("denied") ? LOW_PORTS + "; " : "",
+                                        OTHER_PORT))
+                .toList();
+    }
+
+    private static Stream<Listener> added(@Nullable Site old, Site next) {
+        return next.listeners().stream()
+                .filter(listener -> old == null || !old.listeners().contains(listener));
     }
 
     private String failure(Listener listener) {

@@ -91,6 +91,13 @@ public record SharedFiles(List<Path> directories, List<String> arguments) {
                                         ? each.resolve("www")
                                         : each)
                         .toList();
+        if (!named.isAbsolute()) {
+            throw new MissingOnNode(
+                    own.path(),
+                    "must be an absolute path in "
+                            + new SharedFiles(bounds)
+                            + ", because all nodes use this configuration");
+        }
         return new Directory(
                 new SharedFiles(bounds).check(named).toString(),
                 bounds.stream().map(Path::toString).toList());

@@ -61,14 +61,20 @@ public final class SiteEditor {
         return text;
     }
 
-    /** Adds a site, written in the same YAML style as the existing sites. */
-    public SiteEditor add(String host, String origin) {
+    /**
+     * Adds a site, written in the same YAML style as the existing sites.
+     *
+     * @param settings further settings, as described for {@link #set}
+     */
+    public SiteEditor add(String host, String origin, String... settings) {
         Check.argument(
                 !hasHost(canonical(host)),
                 "there is a site for " + host + " already; change that site instead");
-        SiteEditor added = withSite(host, origin);
+        SiteEditor added = withSite(host, origin).setAll(host, List.of(), List.of(settings));
+        Node site = added.settings(host);
         // A redirect to HTTPS would lead nowhere.
-        return added.plainListeners(added.root()).isPresent()
+        return !has(site, "http")
+                        && added.plainListeners(has(site, LISTEN) ? site : added.root()).isPresent()
                 ? added.set(host, List.of(), "http=serve")
                 : added;
     }
@@ -269,7 +275,8 @@ public final class SiteEditor {
      *
      * @param paths the path patterns of the route to change, or an empty list to change the site
      *     itself. The route is added if it does not exist.
-     * @param setting {@code KEY=VALUE}, or {@code KEY+=VALUE} to append to a list
+     * @param setting {@code KEY=VALUE}, or {@code KEY+=VALUE} to append to a list. Listeners
+     *     are written as URLs.
      * @throws IllegalArgumentException if the site does not exist or the setting is malformed
      */
     public SiteEditor set(String host, List<String> paths, String setting) {
@@ -284,6 +291,12 @@ public final class SiteEditor {
         NodeTuple found = site(host);
         if (!(found.getValueNode() instanceof MappingNode site)) {
             return expand(found).set(host, paths, setting);
+        }
+        if (key.equals(LISTEN) && paths.isEmpty() && !host.equals(ALL_SITES)) {
+            List<Listener> added = ListenersReader.ofUrls(parts.group(3));
+            List<Listener> kept = adds ? listeners(host) : List.of();
+            return withListeners(
+                    host, Stream.concat(kept.stream(), added.stream()).distinct().toList());
         }
         if (paths.isEmpty()) {
             return put(site, key, value, adds);

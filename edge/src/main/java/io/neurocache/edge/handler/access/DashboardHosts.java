@@ -23,7 +23,8 @@ public final class DashboardHosts {
     private final Routes routes;
     private final boolean servesAnyHost;
 
-    DashboardHosts(Routes routes) {
+    /** Determines the hosts for a node that uses the given routes. */
+    public DashboardHosts(Routes routes) {
         this.routes = routes;
         this.servesAnyHost =
                 routes.sites().hosts().contains(HostMap.ANY)

@@ -116,7 +116,7 @@ public final class ApplicationPurges {
         } else {
             try {
                 PurgeBody asked = PurgeMethod.purge(exchange.request(), scope);
-                String text = describe(asked, site.grant().host());
+                String text = describe(asked, site.limit().host());
                 objectApi.purge(
                         exchange, site.confine(asked), _ -> responses.text(exchange, 200, text));
             } catch (PurgeRefusedException e) {

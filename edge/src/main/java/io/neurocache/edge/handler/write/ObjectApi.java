@@ -246,7 +246,7 @@ public final class ObjectApi {
     private @Nullable PurgeBody completed(PurgeBody purge, @Nullable SiteGrant grant)
             throws PurgeRefusedException {
         NameParser parser = names.get();
-        SitePurges site = grant == null ? null : new SitePurges(grant, parser.routes());
+        SitePurges site = limitOf(purge, grant, parser.routes());
         List<String> all = new ArrayList<>();
         long chars = 0;
         for (String name : purge.names()) {
@@ -262,6 +262,21 @@ public final class ObjectApi {
                 new PurgeBody(
                         purge.isOfPages() ? Target.TAGS : purge.target(), all, purge.isSoft());
         return site == null ? full : site.confine(full);
+    }
+
+    /** Returns the site to which a purge is limited, or null if it may reach everything. */
+    private static @Nullable SitePurges limitOf(
+            PurgeBody purge, @Nullable SiteGrant grant, Routes routes)
+            throws PurgeRefusedException {
+        ChosenSite chosen = purge.site().isEmpty() ? null : new ChosenSite(purge.site());
+        if (grant == null) {
+            return chosen == null ? null : new SitePurges(chosen, routes);
+        }
+        var granted = new SitePurges(grant, routes);
+        if (chosen != null && !granted.permits(chosen.host())) {
+            throw granted.refusal();
+        }
+        return granted;
     }
 
     private static List<String> complete(

@@ -20,13 +20,14 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The parsed body of {@code POST /purge}. The body is a JSON object with exactly one of the fields
- * {@code keys}, {@code prefix}, {@code pages}, {@code tags} and {@code all}, plus an optional
- * {@code soft} flag.
+ * {@code keys}, {@code prefix}, {@code pages}, {@code tags} and {@code all}, plus the optional
+ * fields {@code soft} and {@code site}.
  *
  * @param names the keys, prefixes or tags to purge. The parser does not normalize them.
  * @param isOfPages whether the prefix names a site whose static files are kept
+ * @param site a host of the site to which the purge is limited, or an empty string
  */
-record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOfPages) {
+record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOfPages, String site) {
     /**
      * The maximum number of JSON tokens. The limit bounds the memory used by the parsed tree but
      * leaves enough room to detect a list that has one name too many.
@@ -58,7 +59,7 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
     private static final String TOO_MANY = "has more than " + Purge.MAX_NAMES + " strings";
 
     PurgeBody(Target target, List<String> names, boolean isSoft) {
-        this(target, names, isSoft, /* isOfPages= */ false);
+        this(target, names, isSoft, /* isOfPages= */ false, /* site= */ "");
     }
 
     /**
@@ -81,22 +82,25 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
                                         Target.PREFIX,
                                         List.of(string(field, value)),
                                         isSoft,
-                                        field.equals("pages")));
+                                        field.equals("pages"),
+/* site= */ ""));
                 case "all" -> {
                     check(bool(field, value), field, "must be true or omitted");
                     found.add(new PurgeBody(Target.ALL, List.of(), isSoft));
                 }
                 default ->
                         Check.argument(
-                                field.equals("soft"),
-                                "Unknown field \"%s\": use %s, and optionally \"soft\"."
+                                field.equals("soft") || field.equals("site"),
+                                "Unknown field \"%s\": use %s, and optionally \"soft\" and \"site\"."
                                         .formatted(printable(field), TARGETS));
             }
         });
         Check.argument(
                 !found.isEmpty(), "Nothing to purge: the body must contain " + TARGETS + ".");
         Check.argument(found.size() == 1, "Use only one of " + TARGETS + ".");
-        return found.getFirst();
+        PurgeBody only = found.getFirst();
+        String site = object.has("site") ? string("site", object.get("site")) : "";
+        return new PurgeBody(only.target, only.names, isSoft, only.isOfPages, site);
     }
 
     private static JsonNode parse(byte[] body) {

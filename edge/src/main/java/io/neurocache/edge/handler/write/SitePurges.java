@@ -1,5 +1,6 @@
 package io.neurocache.edge.handler.write;
 
+import io.neurocache.edge.handler.access.SiteLimit;
 import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -12,8 +13,8 @@ import io.neurocache.edge.model.config.Site;
 import java.util.List;
 import java.util.function.Function;
 
-/** Keeps the purges of a token within the site to which the token is limited. */
-record SitePurges(SiteGrant grant, Routes routes) {
+/** Keeps a purge within the site to which its token or its {@code site} field limits it. */
+record SitePurges(SiteLimit limit, Routes routes) {
     /**
      * Returns the site's pages among everything that a name could refer to.
      *
@@ -23,9 +24,9 @@ record SitePurges(SiteGrant grant, Routes routes) {
     List<String> resolve(String name, Function<String, List<String>> parser)
             throws PurgeRefusedException {
         List<String> own =
-                grant.withHosts(routes, name).stream()
+                limit.withHosts(routes, name).stream()
                         .flatMap(each -> parser.apply(each).stream())
-                        .filter(key -> key.equals(CacheKey.ALL_PAGES) || grant.covers(routes, key))
+                        .filter(key -> key.equals(CacheKey.ALL_PAGES) || limit.covers(routes, key))
                         .toList();
         if (own.isEmpty()) {
             throw refusal();
@@ -35,12 +36,12 @@ record SitePurges(SiteGrant grant, Routes routes) {
 
     /**
      * Returns a purge that reaches everything on the site that the given one would reach, and
-     * nothing else. Every purge by a site's token must pass through this method.
+     * nothing else. Every purge that is limited to a site must pass through this method.
      *
      * @throws PurgeRefusedException if the purge names something that is not on the site
      */
     PurgeBody confine(PurgeBody purge) throws PurgeRefusedException {
-        Site site = grant.siteIn(routes);
+        Site site = limit.siteIn(routes);
         if (site == null) {
             throw refusal();
         }
@@ -61,6 +62,9 @@ record SitePurges(SiteGrant grant, Routes routes) {
      * unless a host that matches the site's wildcard has a site of its own.
      */
     private String nameOfHost(String host) {
+        if (host.equals(HostMap.ANY)) {
+            return Route.DEFAULT_SITE_TAG;
+        }
         boolean isShared =
                 host.startsWith("*")
                         && routes.sites().hosts().stream()
@@ -85,7 +89,7 @@ record SitePurges(SiteGrant grant, Routes routes) {
         if (urls.contains(CacheKey.ALL_PAGES)) {
             return false;
         }
-        if (!urls.stream().allMatch(url -> grant.covers(routes, url))) {
+        if (!urls.stream().allMatch(url -> limit.covers(routes, url))) {
             throw refusal();
         }
         return urls.stream()
@@ -98,18 +102,30 @@ record SitePurges(SiteGrant grant, Routes routes) {
 
     private boolean belongsToOthers(String host) {
         boolean isServed = routes.sites().find(host) != null || !routes.list().isEmpty();
-        return isServed && !grant.coversHost(routes, host);
+        return isServed && !limit.coversHost(routes, host);
     }
 
-    /** Returns whether the token may purge a host. */
+    /** Returns whether a host belongs to the site. */
     boolean permits(String host) {
-        return grant.coversHost(routes, host);
+        return limit.coversHost(routes, host);
     }
 
     PurgeRefusedException refusal() {
-        return new PurgeRefusedException(
-                403,
-                grant.refusal(routes),
-                "Use a token that is valid for what you want to purge.");
+        if (limit instanceof SiteGrant grant) {
+            return new PurgeRefusedException(
+                    403,
+                    grant.refusal(routes),
+                    "Use a token that is valid for what you want to purge.");
+        }
+        String site = PurgeBody.printable(HostMap.inWords(limit.host()));
+        return limit.siteIn(routes) == null
+                ? new PurgeRefusedException(
+                        400,
+                        "No site lists the host " + PurgeBody.printable(limit.host()) + ".",
+                        "Name the site as neuroctl site list shows it.")
+                : new PurgeRefusedException(
+                        400,
+                        "This purge is limited to " + site + ".",
+                        "Enter a URL of that site, or a path that starts with a slash.");
     }
 }

@@ -230,8 +230,12 @@ public final class ActivePurges {
         Epoch epoch =
                 onHost(SiteTags.hashOfHost(page), tags)
                         .or(onHost(SiteTags.hashOfWildcard(page), tags));
-        long site = SiteTags.hashOfWildcardSite(page);
-        return TagHashes.contains(tags, site) ? epoch.or(ofTags(tags, site)) : epoch;
+        return epoch.or(onSite(SiteTags.hashOfWildcardSite(page), tags))
+                .or(onSite(SiteTags.DEFAULT_SITE_HASH, tags));
+    }
+
+    private Epoch onSite(long site, MemorySegment tags) {
+        return TagHashes.contains(tags, site) ? ofTags(tags, site) : Epoch.NONE;
     }
 
     private Epoch onHost(long host, MemorySegment tags) {

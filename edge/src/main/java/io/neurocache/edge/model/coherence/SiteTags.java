@@ -8,8 +8,9 @@ import io.neurocache.edge.http.rules.CacheKey;
  *
  * <p>A page has the implicit tags {@code neurocache-host:HOST} and {@code
  * neurocache-host:*.DOMAIN}, which follow from its key. If its site has that wildcard, the page is
- * also stored with {@code neurocache-site:*.DOMAIN}. Each of these names may be followed by a comma
- * and a tag, which selects the pages that have both.
+ * also stored with {@code neurocache-site:*.DOMAIN}, and a page of the default site with {@code
+ * neurocache-site:default}. Each of these names may be followed by a comma and a tag, which selects
+ * the pages that have both.
  *
  * <p>The hash of such a pair is the XOR of the two hashes. A lookup can therefore derive it from
  * the stored hashes, and a page needs no additional space. Nodes understand these names from
@@ -18,6 +19,11 @@ import io.neurocache.edge.http.rules.CacheKey;
 public final class SiteTags {
     private static final String HOST = "neurocache-host:";
     private static final String SITE = "neurocache-site:";
+
+    /** The tag of the default site's pages, which have no host in common. */
+    public static final String DEFAULT_SITE = SITE + "default";
+
+    static final long DEFAULT_SITE_HASH = NameHashes.tag(DEFAULT_SITE);
 
     private static final long HOST_STATE = NameHashes.beginTag(HOST);
     private static final long WILDCARD_STATE = NameHashes.beginTag(HOST + "*");
@@ -38,6 +44,11 @@ public final class SiteTags {
     /** Returns whether a purged name is limited to a host. */
     static boolean isOne(String name) {
         return name.startsWith(HOST) || name.startsWith(SITE);
+    }
+
+    /** Returns whether a purged name would match nothing on a node of cluster version 1. */
+    public static boolean isDerived(String name) {
+        return name.startsWith(HOST) || (name.startsWith(SITE) && name.contains(","));
     }
 
     /** Returns the hash of a purged name, which may also be an ordinary tag. */

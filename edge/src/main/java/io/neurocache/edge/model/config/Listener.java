@@ -55,6 +55,11 @@ public record Listener(
                 && listeners.stream().allMatch(each -> each.address.isLoopback());
     }
 
+    /** Returns the scheme and the address, as in {@code https://0.0.0.0:443}. */
+    public String url() {
+        return Units.label(scheme) + "://" + address;
+    }
+
     public boolean isHttps() {
         return scheme == Scheme.HTTPS;
     }

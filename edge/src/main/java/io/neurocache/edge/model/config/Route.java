@@ -1,5 +1,6 @@
 package io.neurocache.edge.model.config;
 
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
@@ -40,7 +41,7 @@ public final class Route {
      * The implicit tag of the default site's pages. That site accepts any host name, so it cannot
      * be purged by prefix.
      */
-    public static final String DEFAULT_SITE_TAG = "neurocache-site:default";
+    public static final String DEFAULT_SITE_TAG = SiteTags.DEFAULT_SITE;
 
     /** An estimate from Last-Modified would leave a site uncached just after each deployment. */
     private static final Duration BUCKET_TTL = Duration.ofMinutes(10);

@@ -350,6 +350,10 @@ public final class Routes {
         return !trustedProxies.isEmpty();
     }
 
+    public List<AddressRange> trustedProxies() {
+        return trustedProxies;
+    }
+
     /** Returns whether an address belongs to a trusted proxy. */
     public boolean trusts(InetAddress address) {
         return Addresses.anyContains(trustedProxies, address);

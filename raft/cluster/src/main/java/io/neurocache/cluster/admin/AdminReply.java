@@ -96,8 +96,15 @@ public interface AdminReply {
      *
      * @param presets the presets from which a site can choose
      * @param acme whether the cluster obtains certificates through ACME
+     * @param listen the listeners that a new site gets, such as {@code http://0.0.0.0:80}
+     * @param trustedProxies the address ranges of the proxies in front of the nodes
      */
-    record Sites(List<Site> sites, List<PresetName> presets, boolean acme) {}
+    record Sites(
+            List<Site> sites,
+            List<PresetName> presets,
+            boolean acme,
+            List<String> listen,
+            List<String> trustedProxies) {}
 
     /** A value of the {@code preset} setting, and the application that it is for. */
     record PresetName(String preset, String application) {}
@@ -130,8 +137,9 @@ public interface AdminReply {
      * @param origins the site's own origins, without those of its routes
      * @param preset the name of a preset, or {@code auto} or {@code none}
      * @param http {@code serve} or {@code redirect}
+     * @param listen the site's listeners, or an empty list if the node's own port serves it
      */
-    record SiteSettings(List<String> origins, String preset, String http) {}
+    record SiteSettings(List<String> origins, String preset, String http, List<String> listen) {}
 
     /** Why a host has no certificate that browsers trust, and what the operator should do. */
     record MissingCertificate(String cause, String nextStep, boolean orderFailed) {
@@ -462,6 +470,8 @@ public interface AdminReply {
      *     such file or no change
      * @param warnings the problems that do not prevent the change, such as an unreachable origin
      * @param droppedAccess the access rules that the change removes from sites that remain
+     * @param lostHost the host of this request if a site would take it away from the dashboard, or
+     *     else an empty string
      */
     record ConfigChecked(
             List<String> changes,
@@ -469,7 +479,8 @@ public interface AdminReply {
             String file,
             String patch,
             List<String> warnings,
-            List<String> droppedAccess) {}
+            List<String> droppedAccess,
+            String lostHost) {}
 
     /**
      * The response to {@code PUT /admin/config}, which contains the new version number and the
