@@ -90,19 +90,16 @@ test("a purge does not wait for the estimate", async ({ page }) => {
     await expect(page.getByRole("dialog")).toContainText("number of affected objects is unknown");
 });
 
-test.describe("with a token that may only read", () => {
-    test.use({ scope: "read" });
-
-    test("a forbidden action is reported, and hides all actions", async ({ page, allowErrors }) => {
-        allowErrors(/status of 403/);
-        await page.goto("/ui/cluster");
-        await button(page, "Take snapshot…").click();
-        await button(page, "Take snapshot").click();
-        await expect(page.getByRole("dialog")).toContainText(/Forbidden: \w+/);
-        await expectAccessible(page, "dialog[open]");
-        await button(page, "Cancel").click();
-        await expect(button(page, /…/)).toHaveCount(0);
-    });
+test("a refused action is reported, and hides all actions", async ({ page, allowErrors }) => {
+    allowErrors(/status of 401/);
+    await page.goto("/ui/cluster");
+    await button(page, "Take snapshot…").click();
+    await page.evaluate(() => localStorage.clear());
+    await button(page, "Take snapshot").click();
+    await expect(page.getByRole("dialog")).toContainText("Sign in with a token first.");
+    await expectAccessible(page, "dialog[open]");
+    await button(page, "Close").click();
+    await expect(button(page, /…/)).toHaveCount(0);
 });
 
 test("actions are hidden while paused", async ({ page }) => {

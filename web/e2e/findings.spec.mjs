@@ -157,7 +157,7 @@ test("a lifetime and a new site are previewed, applied and undone", async ({ pag
     expect(first).toMatch(/\/img\/\*\*.*min-ttl: "?1h/s);
 
     // From here on the page does not poll, as if the operator were faster than its next request.
-    await expect(button(page, "Undo the last change")).toBeVisible();
+    await expect(button(page, "Restore a version")).toBeVisible();
     await stopClock(page);
     await button(page, "Add a site").click();
     await page.getByLabel("Host name").fill("blog.example.com");
@@ -166,15 +166,17 @@ test("a lifetime and a new site are previewed, applied and undone", async ({ pag
     await button(page, "Show the change").click();
     expect(await apply(3)).toMatch(/blog\.example\.com.*3000/s);
 
-    await button(page, "Undo the last change").click();
-    await expect(page.getByRole("dialog")).toContainText("Undo version 3");
+    await button(page, "Restore a version").click();
+    await button(page, "Show the change").click();
+    await expect(page.getByRole("dialog")).toContainText("Restore version 2");
     expect(await apply(4)).toBe(first);
 });
 
 test("the first configuration cannot be undone", async ({ page, allowErrors }) => {
     allowErrors(/status of 404/);
     await page.goto("/ui/sites");
-    await button(page, "Undo the last change").click();
+    await button(page, "Restore a version").click();
+    await button(page, "Show the change").click();
     await expect(page.getByRole("dialog")).toContainText("This node has no sites of its own");
     await expect(button(page, "Apply")).toBeDisabled();
 });

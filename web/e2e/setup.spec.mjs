@@ -6,18 +6,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expectAccessible } from "./support/axe.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
+import { applyAndClose, capture, card, fillSite, permitted, submitSite } from "./support/forms.mjs";
 import { Origin, SITE } from "./support/origin.mjs";
-import { button, drawn, openByLink, pageWidth } from "./support/page.mjs";
+import { button, openByLink } from "./support/page.mjs";
 import { HAS_PEBBLE, Pebble } from "./support/pebble.mjs";
 
 const BLOG = "blog.example.com";
-
-/** Returns the only folder that the nodes' `--file-dirs` permits. */
-function permitted(cluster) {
-    const folder = join(cluster.folder, "permitted");
-    mkdirSync(folder, { recursive: true });
-    return folder;
-}
 
 const test = base.extend({
     /** An ACME server, which the node uses instead of Let's Encrypt. The node still has no site. */
@@ -47,40 +41,6 @@ test.use({
     sites: "",
     nodeArguments: { of: (cluster) => ["--file-dirs", permitted(cluster)] },
 });
-
-/** Checks that the page fits a phone, and saves it at two widths in the test's output folder. */
-async function capture(page, name) {
-    for (const [device, width] of Object.entries({ phone: 375, desktop: 1280 })) {
-        await page.setViewportSize({ width, height: 800 });
-        await expect.poll(() => pageWidth(page)).toBe(width);
-        await drawn(page);
-        await page.screenshot({ path: test.info().outputPath(`${name}-${device}.png`) });
-    }
-}
-
-async function fillSite(page, { host, origin, preset, https, email }) {
-    const dialog = page.getByRole("dialog");
-    if (host) await dialog.getByLabel("Host name").fill(host);
-    if (origin) await dialog.getByLabel("Origin server or folder").fill(origin);
-    if (preset) await dialog.getByLabel("Preset").selectOption(preset);
-    if (https) await dialog.getByLabel("HTTPS").selectOption(https);
-    if (email) await dialog.getByLabel("Your email address").fill(email);
-}
-
-async function submitSite(page, values) {
-    await fillSite(page, values);
-    await button(page, "Show the change").click();
-}
-
-async function applyAndClose(page) {
-    await button(page, "Apply").click();
-    await expect(page.getByRole("dialog")).toContainText("Applied. All nodes use version");
-    await button(page, "Close").click();
-}
-
-function card(page, site) {
-    return page.getByRole("region", { name: site, exact: true });
-}
 
 test.describe("with an ACME server", () => {
     test.skip(!HAS_PEBBLE, "There is no ACME server. Install pebble and openssl.");
@@ -313,37 +273,6 @@ test.describe("behind a proxy", () => {
         await expect(page.getByRole("dialog")).toContainText("Another version has been applied");
         expect(await node.config()).toBe(ofColleague);
     });
-
-    for (const scope of ["read", "purge"]) {
-        test(`a ${scope} token cannot add, change or remove a site`, async ({
-            page,
-            node,
-            allowErrors,
-        }) => {
-            allowErrors(/status of 403/);
-            const headers = { authorization: `Bearer ${await node.createToken(scope)}` };
-            // A running dashboard would send requests with the new cookie and the old key.
-            await page.goto("/health");
-            await page.evaluate(async (headers) => {
-                const response = await fetch("/admin/session", { method: "POST", headers });
-                const name = "neurocache-session";
-                localStorage.setItem(name, response.headers.get(name));
-            }, headers);
-            await page.goto("/ui/sites");
-            const attempts = {
-                "Add a site": () => submitSite(page, { host: BLOG, origin: "3000", https: "off" }),
-                "Change…": () => submitSite(page, { origin: "3000" }),
-                "Remove…": () => {},
-            };
-            for (const [name, submit] of Object.entries(attempts)) {
-                await button(page, name).click();
-                await submit();
-                await expect(page.getByRole("status").locator(".report")).toContainText("admin");
-                await expect(button(page, "Apply")).toBeDisabled();
-                await button(page, "Cancel").click();
-            }
-        });
-    }
 });
 
 test.describe("on a node that was started with an origin", () => {
@@ -371,10 +300,10 @@ test.describe("on a node that was started with an origin", () => {
         await fillSite(page, { host, origin: cluster.origin.address, email: "you@example.com" });
         await capture(page, "13-form-with-email");
         await button(page, "Show the change").click();
-        await expect(dialog.locator("ins")).toContainText(["http: 80", "https: 443"]);
+        await expect(dialog.locator("ins")).toContainText(["[{ http: 80 }, { https: 443 }]"]);
         await expect(dialog.locator("ins", { hasText: "serve" })).toHaveCount(0);
-        await expect(dialog.locator("ins", { hasText: "listen" })).toContainText("127.0.0.1:0");
-        await expect(dialog).not.toContainText("other machines can");
+        await expect(dialog.locator("del"), "the first site keeps its listener").toHaveCount(0);
+        await expect(dialog).not.toContainText("reachable at more addresses");
         // Applying the change would open ports 80 and 443 of this machine.
         await button(page, "Cancel").click();
     });

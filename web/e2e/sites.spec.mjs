@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
+import { card } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
 import { button, openByLink, pageWidth } from "./support/page.mjs";
 
@@ -76,10 +77,6 @@ test("what visitors send is shown as text, and does not widen the page", async (
     await expect(page.locator("main img")).toHaveCount(0);
     expect(await pageWidth(page)).toBe(320);
 });
-
-function card(page, site) {
-    return page.getByRole("region", { name: site, exact: true });
-}
 
 /** Locates a site's hit ratio, requests, origin requests and waiting time. */
 function figures(page, site) {

@@ -22,6 +22,7 @@ export class Cluster {
     #folder = mkdtempSync(join(tmpdir(), "neurocache-e2e-"));
     #processes = new Map();
     #reservation;
+    #launcher;
 
     origin = new Origin();
     nodes = [];
@@ -29,8 +30,10 @@ export class Cluster {
     /**
      * Starts the nodes and waits until all have a leader. Call `stop` even if this fails.
      * `nodeArguments` receives this cluster, and returns further arguments for its nodes.
+     * `launcher` is a command that runs a node's command, which is appended to it.
      */
-    async start(size, hosts, nodeArguments = () => []) {
+    async start(size, hosts, nodeArguments = () => [], launcher = []) {
+        this.#launcher = launcher;
         await this.origin.start();
         this.#reservation = await reservePorts();
         const { port } = this.#reservation.address();
@@ -67,7 +70,8 @@ export class Cluster {
         const dataDir = join(this.#folder, `node-${id}`);
         const node = new NodeClient({ id, url: `http://${edge}`, dataDir });
         const log = openSync(node.logFile, "a");
-        const child = spawn(NEUROD, ["--id", String(id), "--data-dir", dataDir, ...options], {
+        const [program, ...words] = [...this.#launcher, NEUROD, "--id", String(id)];
+        const child = spawn(program, [...words, "--data-dir", dataDir, ...options], {
             stdio: ["ignore", log, log],
             env: {
                 ...process.env,

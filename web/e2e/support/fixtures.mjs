@@ -23,7 +23,10 @@ export const test = base.extend({
     ownNodes: [0, { option: true }],
     /** The host names of the dedicated cluster's sites, separated by spaces. */
     sites: [SITE, { option: true }],
-    /** Holds a function `of` that returns further arguments for the dedicated cluster's nodes. */
+    /**
+     * Holds a function `of` that returns further arguments for the dedicated cluster's nodes, and
+     * optionally the `launcher` that runs them.
+     */
     nodeArguments: [{ of: () => [] }, { option: true }],
     /** The scope of the page's session. */
     scope: ["admin", { option: true }],
@@ -38,7 +41,7 @@ export const test = base.extend({
         }
         const cluster = new Cluster();
         try {
-            await cluster.start(ownNodes, sites.split(" ").filter(Boolean), nodeArguments.of);
+            await cluster.start(ownNodes, sites.split(" ").filter(Boolean), nodeArguments.of, nodeArguments.launcher);
             await use(cluster);
             await attachLogsOfFailure(cluster.nodes, testInfo);
         } finally {

@@ -80,9 +80,9 @@ export class NodeClient {
         await expect.poll(hits, { timeout: 60_000 }).toBeGreaterThan(0);
     }
 
-    async createToken(scope) {
+    async createToken(scope, ...options) {
         const env = { ...process.env, NEURO_DATA_DIR: this.dataDir };
-        const words = ["token", "create", "--scope", scope];
+        const words = ["token", "create", "--scope", scope, ...options];
         const { stdout } = await promisify(execFile)(NEUROCTL, words, { env });
         return stdout.split("\n")[0];
     }

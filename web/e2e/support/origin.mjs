@@ -10,6 +10,7 @@ const PAGES = {
     "/cart": [200, { "cache-control": "max-age=60", "set-cookie": "session=1" }],
     "/site.css": [200, { ...SHARED, "content-type": "text/css" }],
     "/photo.png": [200, { ...SHARED, "content-type": "image/png" }],
+    "/tagged": [200, { ...SHARED, "cache-tag": "sale" }],
     "/search": [200, PRIVATE],
     "/wp-login.php": [404, PRIVATE],
 };

@@ -73,6 +73,15 @@ export function serveRecording(page, name, body = recordingOf(fixtures[name]()))
     return page.route(`**/ui/${name}.ndjson`, (route) => route.fulfill({ body }));
 }
 
+/** Lets the next requests for a URL reach the node, but keeps its replies from the page. */
+export function loseReplies(page, url, times) {
+    const lose = async (route) => {
+        await route.fetch();
+        await route.abort();
+    };
+    return page.route(url, lose, { times });
+}
+
 /** Clicks a button that saves a file, and returns the file. */
 export async function saveWith(saveButton) {
     const download = saveButton.page().waitForEvent("download");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which pages a token that is limited to a site can purge. */
+/** Tests which pages a token that is limited to a site, or a purge for one site, reaches. */
 final class SiteTokenPurgeTest {
     private static final String TOKEN = AccessTokens.generate();
     private static final String BEARER = "Bearer " + TOKEN;
@@ -140,6 +140,33 @@ final class SiteTokenPurgeTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "{`site`:`WWW.mine.test`,`tags`:[`a`]}|200|mine.test/a www.mine.test/a",
+                "{`site`:`other.test`,`keys`:[`/a`]}|200|other.test/a",
+                "{`site`:`*.shops.test`,`all`:true}|200|x.shops.test/a x.shops.test/b.css",
+                "{`site`:`*`,`tags`:[`a`]}|200|unknown.test/a",
+                "{`site`:`*`,`keys`:[`http://unknown.test/a`]}|200|unknown.test/a",
+                "{`site`:`*`,`all`:true}|200|unknown.test/a unknown.test/b.css",
+                "{`site`:`*`,`prefix`:`http://mine`}|200|''",
+                "{`site`:`*`,`keys`:[`http://mine.test/a`]}|400|''",
+                "{`site`:`mine.test`,`keys`:[`http://other.test/a`]}|400|''",
+                "{`site`:`unknown.test`,`all`:true}|400|''",
+                "{`site`:` `,`all`:true}|400|''",
+                "{`site`:``,`all`:true}|400|''"
+            })
+    void anOperatorsPurgeStaysOnTheChosenSite(String body, int status, String pages)
+            throws IOException {
+        start("mine.test", Scope.PURGE);
+        String admin = "Bearer " + EdgeRig.TOKEN;
+        HttpResponse<String> response =
+                rig.send("POST", "/purge", body.replace('`', '"'), "Authorization", admin);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        assertThat(purged()).isEqualTo(pages);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
                 "mine.test|{`keys`:[`http://mine.test/a`]}|mine.test/a",
                 "mine.test|{`keys`:[`http://WWW.mine.test./a`]}|www.mine.test/a",
                 "www.mine.test|{`keys`:[`mine.test/a`]}|mine.test/a",
@@ -157,6 +184,7 @@ final class SiteTokenPurgeTest {
                 "mine.test|{`tags`:[`neurocache-group:other.test/neurocache-pages`]}|''",
                 "mine.test|{`prefix`:`https://*`}|" + WHOLE_SITE,
                 "mine.test|{`all`:true}|" + WHOLE_SITE,
+                "mine.test|{`all`:true,`site`:`www.mine.test`}|" + WHOLE_SITE,
                 "*.shops.test|{`keys`:[`http://x.shops.test/a`]}|x.shops.test/a",
                 "*.shops.test|{`tags`:[`a`]}|x.shops.test/a",
                 "*.shops.test|{`all`:true}|x.shops.test/a x.shops.test/b.css",
@@ -186,6 +214,7 @@ final class SiteTokenPurgeTest {
                 "*.shops.test|{`keys`:[`/a`]}|400",
                 "x.shops.test|{`keys`:[`http://x.shops.test/a`]}|403",
                 "unknown.test|{`tags`:[`a`]}|403",
+                "mine.test|{`all`:true,`site`:`other.test`}|403",
                 "*|{`all`:true}|403"
             })
     void aPurgeOfAnythingElseIsRejectedWhole(String host, String body, int status)

@@ -390,6 +390,16 @@ class NodeCommandsIT {
     }
 
     @Test
+    void aPurgeCanBeLimitedToASite() {
+        pages.put("/purge", "{\"index\":17}");
+        assertEquals(2, run("cache", "purge", "--all", "--site", "a.example"));
+        assertThat(err.toString(UTF_8)).contains("everything of a.example would be purged");
+        assertEquals(2, run("cache", "purge", "--tag", "t", "--site", ""));
+        assertEquals(0, run("cache", "purge", "--tag", "t", "--site", "a.example"));
+        assertEquals("{\"soft\":false,\"tags\":[\"t\"],\"site\":\"a.example\"}", bodies.getLast());
+    }
+
+    @Test
     void purgingAPrefixShowsTheCountAndNeedsConfirmation() {
         pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");

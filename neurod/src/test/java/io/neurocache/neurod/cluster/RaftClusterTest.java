@@ -92,6 +92,19 @@ class RaftClusterTest {
                 outcomes.stream().map(RaftClusterTest::reason).toList());
     }
 
+    @Test
+    void aPurgeThatOldNodesWouldIgnoreIsRejectedUntilTheUpgradeIsFinalized() {
+        List<Outcome> outcomes = new ArrayList<>();
+        for (String tag : List.of("neurocache-host:a", "neurocache-site:default,b")) {
+            cluster.purge(new Purge(Purge.Target.TAGS, List.of(tag), false), outcomes::add);
+            assertEquals(Reason.REJECTED, reason(outcomes.removeFirst()));
+        }
+        cluster.purge(
+                new Purge(Purge.Target.TAGS, List.of("neurocache-site:default"), false),
+                outcomes::add);
+        assertEquals(1, requests.size());
+    }
+
     private static Reason reason(Outcome outcome) {
         return assertInstanceOf(Outcome.Unknown.class, outcome).reason();
     }

@@ -53,6 +53,21 @@ class SiteEditorTest {
     }
 
     @Test
+    void listenersAreSetAsUrls() throws ConfigException {
+        SiteEditor local = new SiteEditor("").add("a.test", "3000", "listen=http://127.0.0.1:81/");
+        assertThat(local.text()).contains("listen: [{ http: \"127.0.0.1:81\" }]", "http: serve");
+
+        SiteEditor both = local.set("a.test", List.of(), "listen+=https://[::1]:444");
+        assertThat(parse(both).listeners())
+                .map(Listener::url)
+                .containsExactly("http://127.0.0.1:81", "https://[::1]:444");
+        String standard = "listen=http://0.0.0.0:80,https://0.0.0.0:443";
+        assertThat(both.set("a.test", List.of(), standard).text()).doesNotContain("listen");
+        assertThatThrownBy(() -> local.set("a.test", List.of(), "listen=8088"))
+                .hasMessageStartingWith("listen \"8088\": must be a URL such as");
+    }
+
+    @Test
     void commentsAndOtherSitesStay() {
         String before =
                 """
