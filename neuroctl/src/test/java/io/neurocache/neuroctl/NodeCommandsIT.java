@@ -390,6 +390,16 @@ class NodeCommandsIT {
     }
 
     @Test
+    void aPurgeCanBeLimitedToASite() {
+        pages.put("/purge", "{\"index\":17}");
+        assertEquals(2, run("cache", "purge", "--all", "--site", "a.example"));
+        assertThat(err.toString(UTF_8)).contains("everything of a.example would be purged");
+        assertEquals(2, run("cache", "purge", "--tag", "t", "--site", ""));
+        assertEquals(0, run("cache", "purge", "--tag", "t", "--site", "a.example"));
+        assertEquals("{\"soft\":false,\"tags\":[\"t\"],\"site\":\"a.example\"}", bodies.getLast());
+    }
+
+    @Test
     void purgingAPrefixShowsTheCountAndNeedsConfirmation() {
         pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
@@ -954,7 +964,7 @@ class NodeCommandsIT {
         String patch = "--- a/o.yaml\n+++ b/o.yaml\n@@ -1 +1 @@\n-a\r\n+ü\r\n";
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "It follows a file.", "/o.yaml", patch, List.of(), List.of());
+                        List.of(), "It follows a file.", "/o.yaml", patch, List.of(), List.of(), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -974,7 +984,7 @@ class NodeCommandsIT {
             boolean isTerminal, String reply, boolean isApplied) throws IOException {
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "", "", "", List.of(), List.of("allow on a.test"));
+                        List.of(), "", "", "", List.of(), List.of("allow on a.test"), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -1001,7 +1011,7 @@ class NodeCommandsIT {
     @Test
     void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
         var checked =
-                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of());
+                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of(), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
