@@ -221,7 +221,7 @@ test.describe("behind a proxy", () => {
         await capture(page, "session");
 
         // The guide's curl command sends these headers, and keeps no cookies.
-        await expect(page.locator(".lines code")).toContainText("-A Mozilla/5.0");
+        await expect(page.locator(".command code")).toContainText("-A Mozilla/5.0");
         await node.visit("/search", { times: 2, agent: "Mozilla/5.0" });
         await expect(page.locator("h1")).toContainText("That was a hit.");
     });

@@ -93,7 +93,9 @@ export function ObjectScreen({ name }: { name: string }) {
                     <Failed what="the object" failure={found.failure} />
                 ) : null}
                 {isMissing ? <Missing explanation={explanation} /> : null}
-                {isUnsure ? <Empty>The nodes that replied have no copy, but not all nodes replied.</Empty> : null}
+                {isUnsure ? (
+                    <Empty>The nodes that replied have no copy, but not all nodes replied.</Empty>
+                ) : null}
                 {!isLive || object !== null ? (
                     <Facts object={object} localCopy={readLocalCopy(data)} history={history} />
                 ) : null}
