@@ -275,7 +275,13 @@ final class CatalogApi {
                     Responses.json(
                             exchange, new Listing(objects, found.more(), found.missingNodes()));
                 };
-        search(exchange, query, select(exchange, query), query.text("after"), limit(query), receiver);
+        search(
+                exchange,
+                query,
+                select(exchange, query),
+                query.text("after"),
+                limit(query),
+                receiver);
     }
 
     /**
@@ -301,7 +307,13 @@ final class CatalogApi {
 
     private static CachedObject with(CachedObject object, String key, long requests) {
         return new CachedObject(
-                key, object.size(), object.hash(), object.expiresMs(), requests, object.edges(), object.upload());
+                key,
+                object.size(),
+                object.hash(),
+                object.expiresMs(),
+                requests,
+                object.edges(),
+                object.upload());
     }
 
     void object(Exchange exchange, Query query) throws RequestException {
@@ -355,7 +367,12 @@ final class CatalogApi {
         boolean isAll = !listing.more() && missing.isEmpty();
         long uploads = listing.objects().stream().filter(CachedObject::upload).count();
         return new PurgeCount(
-                listing.objects().size(), uploads, (long) bytes, List.copyOf(edges), isAll, missing);
+                listing.objects().size(),
+                uploads,
+                (long) bytes,
+                List.copyOf(edges),
+                isAll,
+                missing);
     }
 
     void findKey(Exchange exchange, Query query, String key, Receiver receiver)
@@ -372,7 +389,12 @@ final class CatalogApi {
     }
 
     private void search(
-            Exchange exchange, Query query, Selection selection, String after, int limit, Receiver receiver)
+            Exchange exchange,
+            Query query,
+            Selection selection,
+            String after,
+            int limit,
+            Receiver receiver)
             throws RequestException {
         var search = new ObjectSearch(after, limit);
         Duration timeout =
@@ -446,7 +468,13 @@ final class CatalogApi {
         String hash = HexFormat.of().toHexDigits(object.checksum());
         List<Integer> self = List.of(cluster.status().node());
         return new CachedObject(
-                object.key(), object.bytes(), hash, object.expiresMillis(), 0, self, object.isUpload());
+                object.key(),
+                object.bytes(),
+                hash,
+                object.expiresMillis(),
+                0,
+                self,
+                object.isUpload());
     }
 
     private List<StoredObject> lookUp(List<String> keys) throws IOException, InterruptedException {

@@ -25,7 +25,9 @@ record NameSearch(List<String> parts) {
         String encoded = UrlPath.escaped(text.strip(), '%', " ");
         if (Math.max(text.length(), encoded.length()) > MAX_CHARS) {
             throw new RequestException(
-                    "The search is longer than " + MAX_CHARS + " characters. Enter a part of the URL.");
+                    "The search is longer than "
+                            + MAX_CHARS
+                            + " characters. Enter a part of the URL.");
         }
         String[] parts = Tokens.lower(UrlText.of(encoded)).split("\\*", -1);
         return new NameSearch(Stream.of(parts).filter(part -> !part.isEmpty()).toList());

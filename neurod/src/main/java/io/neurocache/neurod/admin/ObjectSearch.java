@@ -125,6 +125,12 @@ final class ObjectSearch {
                         .sorted()
                         .toList();
         return new CachedObject(
-                latest.key(), latest.size(), latest.hash(), latest.expiresMs(), 0, edges, latest.upload());
+                latest.key(),
+                latest.size(),
+                latest.hash(),
+                latest.expiresMs(),
+                0,
+                edges,
+                latest.upload());
     }
 }

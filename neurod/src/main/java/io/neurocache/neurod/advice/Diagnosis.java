@@ -33,7 +33,10 @@ public record Diagnosis(Reason reason, String field, String text, Advice advice)
     public static Diagnosis ofUpload() {
         Obstacle upload = Obstacle.of(Reason.PUT);
         return new Diagnosis(
-                Reason.PUT, "", upload.inWords(), new Advice(upload, Reason.PUT.remedy(), null, ""));
+                Reason.PUT,
+                "",
+                upload.inWords(),
+                new Advice(upload, Reason.PUT.remedy(), null, ""));
     }
 
     public String code() {

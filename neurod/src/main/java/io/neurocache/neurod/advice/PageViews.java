@@ -195,7 +195,8 @@ public final class PageViews {
         text.add(kind.explanation());
         text.add(
                 "Obstacles of this kind affected %d of %d %s, such as %s."
-                        .formatted(Findings.count(visits), total, noun, Findings.path(path.name())));
+                        .formatted(
+                                Findings.count(visits), total, noun, Findings.path(path.name())));
         if (advice.fixes().isEmpty()) {
             // An obstacle without a button may be a correct one, such as a login, and must not hide
             // the others. The remedy comes last, because it may end in a command.

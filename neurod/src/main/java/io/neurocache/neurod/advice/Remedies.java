@@ -185,9 +185,7 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
     /** Returns the site's own remedy if nearly all of its pages have the given obstacle. */
     private Remedy forAll(Reason kind, Remedy otherwise) {
         Everywhere pages = advisor.everywhere();
-        return pages != null && pages.cause() == kind
-                ? UnfitPages.forAll(pages)
-                : otherwise;
+        return pages != null && pages.cause() == kind ? UnfitPages.forAll(pages) : otherwise;
     }
 
     /**
