@@ -121,15 +121,6 @@ public record SampledRequest(
                 1);
     }
 
-    /** Returns what {@link #target} would be for a request if nothing were truncated. */
-    static String fullTarget(RequestRecord record) {
-        return root(record) + UrlText.of(record.request().target());
-    }
-
-    private static String root(RequestRecord record) {
-        return record.visitor().scheme() + "://" + Tokens.lower(record.request().authority());
-    }
-
     private static boolean isPrivate(RequestHead request, Route route) {
         Fields counted =
                 route.storePolicy().keyFields().removeFrom(route.filterCookies(request.fields()));
@@ -149,6 +140,15 @@ public record SampledRequest(
     /** Returns how long a client waited until it received the response headers or disconnected. */
     static long waitMicros(RequestRecord record) {
         return (record.status() == 0 ? record.nanos() : record.firstByteNanos()) / 1000;
+    }
+
+    /** Returns what {@link #target} would be for a request if nothing were truncated. */
+    static String fullTarget(RequestRecord record) {
+        return root(record) + UrlText.of(record.request().target());
+    }
+
+    private static String root(RequestRecord record) {
+        return record.visitor().scheme() + "://" + Tokens.lower(record.request().authority());
     }
 
     private static String shown(String text) {
