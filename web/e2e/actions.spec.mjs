@@ -90,6 +90,20 @@ test("a purge does not wait for the estimate", async ({ page }) => {
     await expect(page.getByRole("dialog")).toContainText("number of affected objects is unknown");
 });
 
+test.describe("with a token that may only read", () => {
+    test.use({ scope: "read" });
+
+    test("no page offers an action", async ({ page }) => {
+        for (const path of ["/ui/cluster", "/ui/cache", keyPath(`https://${SITE}/app.js`)]) {
+            const scope = page.waitForResponse("/admin/session");
+            await page.goto(path);
+            await (await scope).finished();
+            await expect(page.locator("h1")).toBeVisible();
+            await expect(button(page, /…/)).toHaveCount(0);
+        }
+    });
+});
+
 test("a refused action is reported, and hides all actions", async ({ page, allowErrors }) => {
     allowErrors(/status of 401/);
     await page.goto("/ui/cluster");

@@ -48,7 +48,9 @@ test.describe("in the terminal of a user who may not open ports 80 and 443", () 
         await expect(dialog).toContainText("The site will be public");
         await capture(page, "form-public");
         await button(page, "Show the change").click();
-        await expect(dialog).toContainText("cannot listen on 0.0.0.0:80 or 0.0.0.0:443: permission");
+        await expect(dialog).toContainText(
+            "cannot listen on 0.0.0.0:80 or 0.0.0.0:443: permission",
+        );
         await expect(dialog).toContainText("accept connections from other machines");
         await expectAccessible(page, "dialog[open]");
         await capture(page, "ports-refused");
@@ -90,7 +92,9 @@ test("a site that turns HTTPS on gets a listener for it", async ({ page, cluster
 
 test.describe("with a default site", () => {
     test.use({ storageState: { cookies: [], origins: [] } });
-    test.beforeEach(({ cluster, node }) => node.applyConfig(cluster.origin.configFor([SITE, "*"]), 0));
+    test.beforeEach(({ cluster, node }) =>
+        node.applyConfig(cluster.origin.configFor([SITE, "*"]), 0),
+    );
 
     test("a removal names the site that takes over, and any version can be restored", async ({
         page,
@@ -102,7 +106,9 @@ test.describe("with a default site", () => {
         const first = await node.config();
         await openByLink(page, node, "/ui/sites");
         await button(card(page, SITE), "Remove…").click();
-        await expect(dialog).toContainText(`the default site would answer the requests for ${SITE}`);
+        await expect(dialog).toContainText(
+            `the default site would answer the requests for ${SITE}`,
+        );
         await capture(page, "remove");
         await applyAndClose(page);
         await expect(card(page, SITE)).toBeHidden();

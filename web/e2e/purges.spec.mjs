@@ -91,7 +91,9 @@ test.describe("with a default site", () => {
 
         await button(card(page, "Default site"), "Purge…").click();
         await button(page, "URL").click();
-        await expect(page.getByRole("dialog")).toContainText(`A path refers to https://${UNLISTED}`);
+        await expect(page.getByRole("dialog")).toContainText(
+            `A path refers to https://${UNLISTED}`,
+        );
         await capture(page, "default-site");
         await page.getByLabel("Path or URL").fill("/products/1");
         await button(page, "Continue").click();
@@ -104,13 +106,18 @@ test.describe("with a default site", () => {
 
         await choose(page, "Default site", "whole site");
         await confirm(page);
-        expect(await missing(node, hosts)).toEqual([`${UNLISTED}/products/1`, `${UNLISTED}/tagged`]);
+        expect(await missing(node, hosts)).toEqual([
+            `${UNLISTED}/products/1`,
+            `${UNLISTED}/tagged`,
+        ]);
     });
 });
 
 test("a session is offered only what its token may do", async ({ page, node, allowErrors }) => {
     allowErrors(/status of 40[13]/);
-    const actions = page.getByRole("main").getByRole("button", { name: /…|Add a|Change a|Restore/ });
+    const actions = page
+        .getByRole("main")
+        .getByRole("button", { name: /…|Add a|Change a|Restore/ });
     const signIn = async (token) => {
         await button(page, "Sign out").click();
         await page.getByLabel("Token").fill(token);
@@ -149,6 +156,8 @@ test("a session is offered only what its token may do", async ({ page, node, all
     await expect(actions).toHaveCount(0);
 
     await signIn(await node.createToken("purge", "--site", SITE));
-    await expect(page.getByText(`of the site ${SITE}. It cannot open the dashboard.`)).toBeVisible();
+    await expect(
+        page.getByText(`of the site ${SITE}. It cannot open the dashboard.`),
+    ).toBeVisible();
     await capture(page, "site-token");
 });

@@ -41,7 +41,12 @@ export const test = base.extend({
         }
         const cluster = new Cluster();
         try {
-            await cluster.start(ownNodes, sites.split(" ").filter(Boolean), nodeArguments.of, nodeArguments.launcher);
+            await cluster.start(
+                ownNodes,
+                sites.split(" ").filter(Boolean),
+                nodeArguments.of,
+                nodeArguments.launcher,
+            );
             await use(cluster);
             await attachLogsOfFailure(cluster.nodes, testInfo);
         } finally {

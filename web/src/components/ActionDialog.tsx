@@ -123,5 +123,7 @@ function Result({ action, response, estimate }: ResultProps) {
     if (found === false || (found === undefined && estimate?.isEmpty)) {
         return <p className="notice">{NO_MATCH}</p>;
     }
-    return <p className="message good">{action.done ?? "Done. See the Events page for details."}</p>;
+    return (
+        <p className="message good">{action.done ?? "Done. See the Events page for details."}</p>
+    );
 }

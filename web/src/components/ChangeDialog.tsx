@@ -104,7 +104,10 @@ export function Review({ change, onClose, onBack }: ReviewProps) {
 }
 
 function Warnings({ shown: { warnings, dropped_access, lost_host } }: { shown: Preview }) {
-    const all = [...warnings, ...dropped_access.map((rule) => `this drops the access rule ${rule}`)];
+    const all = [
+        ...warnings,
+        ...dropped_access.map((rule) => `this drops the access rule ${rule}`),
+    ];
     if (lost_host !== "") {
         all.unshift(
             `a site would take over ${lost_host}, and the dashboard cannot share a host name with a site; you would have to sign in again under another name, and could not undo the change here`,
@@ -121,7 +124,9 @@ function Warnings({ shown: { warnings, dropped_access, lost_host } }: { shown: P
 function Moved({ version }: { version: number }) {
     return (
         <>
-            <p>The dashboard has moved to another host name. This prints a link that signs you in:</p>
+            <p>
+                The dashboard has moved to another host name. This prints a link that signs you in:
+            </p>
             <Command line="neuroctl ui" />
             <p>To undo the change, {version > 1 ? "run:" : "remove the site there."}</p>
             {version > 1 ? <Command line={`neuroctl config rollback ${version - 1}`} /> : null}

@@ -46,7 +46,11 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
                     Restore a version
                 </button>
             ) : null}
-            <RestoreDialog isOpen={isRestoring} onClose={() => setRestoring(false)} onChosen={onChosen} />
+            <RestoreDialog
+                isOpen={isRestoring}
+                onClose={() => setRestoring(false)}
+                onChosen={onChosen}
+            />
             <Modal isOpen={isFormOpen} title={TITLE} onClose={() => setFormOpen(false)}>
                 <form className="stack" onSubmit={choose}>
                     {LIFETIME}

@@ -1,7 +1,15 @@
 import { type FormEvent, useEffect, useId, useState } from "react";
 import type { Change } from "../api/config";
 import { call, type Outcome } from "../api/http";
-import { addSite, changeSite, choicesOf, listenersOf, placesFor, SITE_FIELDS, type SiteChoices } from "../domain/changes";
+import {
+    addSite,
+    changeSite,
+    choicesOf,
+    listenersOf,
+    placesFor,
+    SITE_FIELDS,
+    type SiteChoices,
+} from "../domain/changes";
 import { describeListeners, isPublic, listenersAt, type Place } from "../domain/listeners";
 import type { Host, SiteList } from "../domain/siteTraffic";
 import { Review } from "./ChangeDialog";
@@ -136,7 +144,9 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
 function placeName(place: Place, { listeners }: SiteChoices): string {
     if (place === "local") return "This machine only";
     if (place === "port") return "Another port of all addresses";
-    const name = describeListeners(place === "unchanged" ? listeners : listenersAt(place, true, ""));
+    const name = describeListeners(
+        place === "unchanged" ? listeners : listenersAt(place, true, ""),
+    );
     return name.charAt(0).toUpperCase() + name.slice(1);
 }
 

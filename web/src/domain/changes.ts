@@ -1,5 +1,12 @@
 import type { Change } from "../api/config";
-import { describeListeners, hasHttps, isPublic, isStandard, listenersAt, type Place } from "./listeners";
+import {
+    describeListeners,
+    hasHttps,
+    isPublic,
+    isStandard,
+    listenersAt,
+    type Place,
+} from "./listeners";
 import { shellQuote } from "./shellQuote";
 import type { Host, SiteList } from "./siteTraffic";
 
@@ -71,7 +78,8 @@ export function choicesOf(site: Host | undefined, list: SiteList): SiteChoices {
  */
 export function placesFor({ https, listeners }: SiteChoices, list: SiteList): Place[] {
     const isProxied = listeners.length === 0 || list.trusted_proxies.length > 0;
-    const mayStay = https === "off" || hasHttps(listeners) || (isProxied && (https === "own" || list.acme));
+    const mayStay =
+        https === "off" || hasHttps(listeners) || (isProxied && (https === "own" || list.acme));
     return [
         ...(mayStay ? (["unchanged"] as const) : []),
         ...(isStandard(listeners) ? [] : (["standard"] as const)),

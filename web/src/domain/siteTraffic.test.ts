@@ -79,7 +79,7 @@ test.each([
     [[9, 100], "expired", "bad"],
     [[100, 0], "not trusted by browsers", ""],
 ])("on day 10, certificates that end on the days %j: %s", (days, text, tone) => {
-    const settings = { origins: [], preset: "auto", http: "redirect" } as const;
+    const settings = { origins: [], preset: "auto", http: "redirect", listen: [] } as const;
     const host = { host: "a.example", url: "", origins: [], certificate: "", settings };
     const hosts = days.map((day) => ({ ...host, expires_ms: day * DAY_MS }));
     expect(certificateOf(hosts, 10 * DAY_MS)).toMatchObject({ text, tone });

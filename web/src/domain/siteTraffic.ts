@@ -39,7 +39,12 @@ export interface Host {
      */
     expires_ms: number;
     /** The site's own origins, and its `preset`, `http` and `listen` settings. */
-    settings: { origins: readonly string[]; preset: string; http: "serve" | "redirect"; listen: readonly string[] };
+    settings: {
+        origins: readonly string[];
+        preset: string;
+        http: "serve" | "redirect";
+        listen: readonly string[];
+    };
     /** Why the host has no trusted certificate, if it needs one. */
     missing_certificate?: { cause: string; next_step: string; order_failed: boolean } | null;
 }

@@ -964,7 +964,13 @@ class NodeCommandsIT {
         String patch = "--- a/o.yaml\n+++ b/o.yaml\n@@ -1 +1 @@\n-a\r\n+ü\r\n";
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "It follows a file.", "/o.yaml", patch, List.of(), List.of(), "");
+                        List.of(),
+                        "It follows a file.",
+                        "/o.yaml",
+                        patch,
+                        List.of(),
+                        List.of(),
+                        "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -1011,7 +1017,8 @@ class NodeCommandsIT {
     @Test
     void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
         var checked =
-                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of(), "");
+                new AdminReply.ConfigChecked(
+                        List.of(), "", "/o.yaml", "", List.of(), List.of(), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {

@@ -1,8 +1,8 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.server.ListenException;
+import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.util.Locale;
@@ -65,9 +65,7 @@ final class BindErrors {
         if (detail.contains("permission denied")) {
             return Optional.of(
                     new StartException(
-                            where + "permission denied",
-                            PortCheck.LOW_PORTS + "; " + other,
-                            e));
+                            where + "permission denied", PortCheck.LOW_PORTS + "; " + other, e));
         }
         if (detail.contains("cannot assign") || detail.contains("unresolved")) {
             return Optional.of(

@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.Options;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;
@@ -15,6 +14,7 @@ import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;

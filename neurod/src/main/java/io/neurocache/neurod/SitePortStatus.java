@@ -1,10 +1,10 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.admin.Unavailability;
 import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.StartException;
 import java.util.Collections;
 import java.util.List;

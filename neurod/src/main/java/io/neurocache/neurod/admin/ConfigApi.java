@@ -1,14 +1,5 @@
 package io.neurocache.neurod.admin;
 
-import java.util.regex.Pattern;
-import io.neurocache.edge.Edge;
-import io.neurocache.edge.handler.access.DashboardHosts;
-import io.neurocache.neurod.advice.ChangeWarnings;
-import io.neurocache.neurod.config.OriginLoops;
-import io.neurocache.neurod.config.PortCheck;
-import java.util.function.Supplier;
-import java.util.Optional;
-import io.neurocache.edge.http.address.HostPort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Sha256;
@@ -16,11 +7,15 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.server.Fences;
+import io.neurocache.edge.Edge;
+import io.neurocache.edge.handler.access.DashboardHosts;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.neurod.advice.ChangeWarnings;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ClusterConfig.Version;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -32,7 +27,9 @@ import io.neurocache.neurod.common.http.Responses;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.ConfigText;
 import io.neurocache.neurod.config.DroppedAccess;
+import io.neurocache.neurod.config.OriginLoops;
 import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.SiteEditor;
 import java.io.IOException;
@@ -43,11 +40,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +66,7 @@ record ConfigApi(
         BlockingRequests requests,
         RelayApi relay,
         Edge edge,
- Supplier<Origins> active) {
+        Supplier<Origins> active) {
     /** How long to wait for the other nodes to report where their configuration comes from. */
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
@@ -422,9 +422,7 @@ record ConfigApi(
         }
         List<String> exempt =
                 errorsIn(current, current).stream().map(ConfigApi::withoutPosition).toList();
-        return errors.stream()
-                .filter(error -> !exempt.contains(withoutPosition(error)))
-                .toList();
+        return errors.stream().filter(error -> !exempt.contains(withoutPosition(error))).toList();
     }
 
     private static String withoutPosition(String error) {

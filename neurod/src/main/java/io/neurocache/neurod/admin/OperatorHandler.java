@@ -166,8 +166,8 @@ public final class OperatorHandler implements ExchangeHandler {
                         settings,
                         configs,
                         relayApi,
-edge,
-() -> origins);
+                        edge,
+                        () -> origins);
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);

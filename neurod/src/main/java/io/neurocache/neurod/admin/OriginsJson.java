@@ -1,10 +1,10 @@
 package io.neurocache.neurod.admin;
 
-import io.neurocache.edge.model.config.Listener;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -98,7 +98,7 @@ public final class OriginsJson {
                         ? Preset.AUTO
                         : Preset.of(site.rules()).map(Preset::label).orElse("none"),
                 site.servesHttp() ? "serve" : "redirect",
- site.listeners().stream().map(Listener::url).toList());
+                site.listeners().stream().map(Listener::url).toList());
     }
 
     /**

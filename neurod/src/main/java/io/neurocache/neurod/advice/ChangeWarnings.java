@@ -107,7 +107,8 @@ public record ChangeWarnings(Origins old, Origins next) {
         List<String> all = subjects.map(HostMap::inWords).toList();
         if (all.size() > MAX_NAMED) {
             String others = " and " + Plural.of(all.size() - MAX_NAMED, "other");
-            warnings.add(format.replace("%s", String.join(", ", all.subList(0, MAX_NAMED)) + others));
+            warnings.add(
+                    format.replace("%s", String.join(", ", all.subList(0, MAX_NAMED)) + others));
         } else if (!all.isEmpty()) {
             warnings.add(format.replace("%s", String.join(", ", all)));
         }

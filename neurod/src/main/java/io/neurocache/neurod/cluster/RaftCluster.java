@@ -1,12 +1,11 @@
 package io.neurocache.neurod.cluster;
 
-import io.neurocache.cluster.protocol.TokenList;
-import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.Lease;
@@ -17,6 +16,7 @@ import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;

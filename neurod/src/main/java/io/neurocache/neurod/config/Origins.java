@@ -55,7 +55,7 @@ public record Origins(
             new Origins(
                     Routes.NONE,
                     List.of(),
-Listener.DEFAULTS,
+                    Listener.DEFAULTS,
                     new HostMap<>(Map.of()),
                     new HostMap<>(Map.of()),
                     null,
@@ -71,7 +71,7 @@ Listener.DEFAULTS,
 
     public Origins {
         listeners = List.copyOf(listeners);
-defaultListeners = List.copyOf(defaultListeners);
+        defaultListeners = List.copyOf(defaultListeners);
         recognizable = Set.copyOf(recognizable);
         flaws = List.copyOf(flaws);
     }
@@ -111,7 +111,7 @@ defaultListeners = List.copyOf(defaultListeners);
         return new Origins(
                 changed,
                 listeners,
-defaultListeners,
+                defaultListeners,
                 certificates,
                 clientAuthorities,
                 acme,

@@ -150,7 +150,7 @@ public final class OriginsFile {
             return new Origins(
                     Boolean.TRUE.equals(isPrivate) ? table.withPrivateUploads() : table,
                     listeners,
-mapping.has("sites") ? defaultListeners : Listener.DEFAULTS,
+                    mapping.has("sites") ? defaultListeners : Listener.DEFAULTS,
                     new HostMap<>(sites.certificates),
                     new HostMap<>(sites.clientAuthorities),
                     acme,

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.config;
 
-import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
@@ -10,11 +8,13 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a change from moving a site to ports that cannot be opened, which would take the site down.

@@ -275,8 +275,8 @@ public final class SiteEditor {
      *
      * @param paths the path patterns of the route to change, or an empty list to change the site
      *     itself. The route is added if it does not exist.
-     * @param setting {@code KEY=VALUE}, or {@code KEY+=VALUE} to append to a list. Listeners
-     *     are written as URLs.
+     * @param setting {@code KEY=VALUE}, or {@code KEY+=VALUE} to append to a list. Listeners are
+     *     written as URLs.
      * @throws IllegalArgumentException if the site does not exist or the setting is malformed
      */
     public SiteEditor set(String host, List<String> paths, String setting) {
@@ -292,15 +292,27 @@ public final class SiteEditor {
         if (!(found.getValueNode() instanceof MappingNode site)) {
             return expand(found).set(host, paths, setting);
         }
-        if (key.equals(LISTEN) && paths.isEmpty() && !host.equals(ALL_SITES)) {
-            List<Listener> added = ListenersReader.ofUrls(parts.group(3));
-            List<Listener> kept = adds ? listeners(host) : List.of();
-            return withListeners(
-                    host, Stream.concat(kept.stream(), added.stream()).distinct().toList());
-        }
         if (paths.isEmpty()) {
-            return put(site, key, value, adds);
+            return key.equals(LISTEN) && !host.equals(ALL_SITES)
+                    ? listeningOn(host, parts.group(3), adds)
+                    : put(site, key, value, adds);
         }
+        return setInRoute(host, paths, parts);
+    }
+
+    private SiteEditor listeningOn(String host, String urls, boolean adds) {
+        Stream<Listener> kept = adds ? listeners(host).stream() : Stream.empty();
+        Stream<Listener> added = ListenersReader.ofUrls(urls).stream();
+        return withListeners(host, Stream.concat(kept, added).distinct().toList());
+    }
+
+    /** Applies a parsed setting to a route of a site that has been {@link #expanded}. */
+    private SiteEditor setInRoute(String host, List<String> paths, Matcher parts) {
+        MappingNode site = (MappingNode) settings(host);
+        String setting = parts.group();
+        String key = parts.group(1);
+        boolean adds = !parts.group(2).isEmpty();
+        String value = scalar(parts.group(3));
         String route = routeText(paths, key, value);
         if (!(value(site, ROUTES).orElse(null) instanceof SequenceNode routes)) {
             String below = indent(site, 2) + "- " + route;

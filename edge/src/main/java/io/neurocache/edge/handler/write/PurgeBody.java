@@ -27,7 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param isOfPages whether the prefix names a site whose static files are kept
  * @param site a host of the site to which the purge is limited, or an empty string
  */
-record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOfPages, String site) {
+record PurgeBody(
+        Target target, List<String> names, boolean isSoft, boolean isOfPages, String site) {
     /**
      * The maximum number of JSON tokens. The limit bounds the memory used by the parsed tree but
      * leaves enough room to detect a list that has one name too many.
@@ -83,7 +84,7 @@ record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOf
                                         List.of(string(field, value)),
                                         isSoft,
                                         field.equals("pages"),
-/* site= */ ""));
+                                        /* site= */ ""));
                 case "all" -> {
                     check(bool(field, value), field, "must be true or omitted");
                     found.add(new PurgeBody(Target.ALL, List.of(), isSoft));

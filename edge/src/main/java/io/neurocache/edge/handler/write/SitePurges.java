@@ -1,7 +1,7 @@
 package io.neurocache.edge.handler.write;
 
-import io.neurocache.edge.handler.access.SiteLimit;
 import io.neurocache.edge.handler.access.SiteGrant;
+import io.neurocache.edge.handler.access.SiteLimit;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;

@@ -1,6 +1,5 @@
 package io.neurocache.edge.model.config;
 
-import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
@@ -16,6 +15,7 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StaleWindow;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
+import io.neurocache.edge.model.coherence.SiteTags;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
