@@ -21,9 +21,7 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
     }, [isOpen]);
     const closed = () => {
         // The button that opened the dialog may have gone, together with the site that it removed.
-        if (document.activeElement === document.body) {
-            document.querySelector("main")?.focus({ preventScroll: true });
-        }
+        if (document.activeElement === document.body) focusPage();
         onClose();
     };
     return (
@@ -36,6 +34,17 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
             ) : null}
         </dialog>
     );
+}
+
+function focusPage(): void {
+    document.querySelector("main")?.focus({ preventScroll: true });
+}
+
+/** A ref for an element that an action removes. It passes the focus to the page before it goes. */
+export function handOverFocus(element: HTMLElement): () => void {
+    return () => {
+        if (element.contains(document.activeElement)) focusPage();
+    };
 }
 
 /**

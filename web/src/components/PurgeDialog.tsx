@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from "react";
 import { type Action, type PurgeScope, purge, purgeOnSite, purgeSite } from "../api/actions";
-import { isSiteTraffic, type Site, siteName } from "../domain/siteTraffic";
+import { isSiteTraffic, type Site } from "../domain/siteTraffic";
 import { useResource } from "../store/hooks";
 import { Modal } from "./Modal";
 
@@ -24,7 +24,8 @@ interface PurgeDialogProps {
  * Lets the user choose what to purge. The caller then asks for confirmation in a separate dialog.
  */
 export function PurgeDialog({ isOpen, site, onClose, onChosen }: PurgeDialogProps) {
-    const title = site?.hosts.length ? `Purge on ${siteName(site.site)}` : "Purge cached objects";
+    const name = site?.site === "*" ? "the default site" : site?.site;
+    const title = site?.hosts.length ? `Purge on ${name}` : "Purge cached objects";
     return (
         <Modal isOpen={isOpen} title={title} onClose={onClose}>
             <Choice site={site} onClose={onClose} onChosen={onChosen} />

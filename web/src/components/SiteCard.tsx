@@ -10,6 +10,7 @@ import {
 import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { CachedPages } from "./CachedPages";
 import { Link } from "./Link";
+import { handOverFocus } from "./Modal";
 import { SavedBytes } from "./SavedBytes";
 import { SiteCharts } from "./SiteCharts";
 
@@ -34,7 +35,7 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
     const isLocal = site.hosts.every(({ url }) => url.startsWith("http://localhost"));
     const application = site.hosts[0]?.application;
     return (
-        <section className={`panel site-card${href === null ? " large" : ""}`} aria-label={name}>
+        <section className={`panel site-card${href === null ? " large" : ""}`} aria-label={name} ref={handOverFocus}>
             <header>
                 {href === null ? null : (
                     <h2>

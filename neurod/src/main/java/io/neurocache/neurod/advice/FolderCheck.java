@@ -31,7 +31,7 @@ final class FolderCheck {
             List<Path> withheld = withheld(root.toRealPath(), folder.isConfined());
             if (!withheld.isEmpty()) {
                 warnings.add(
-                        "visitors would get a 404 for %s%s, because a file is served only if %s may read it; run chmod -R a+rX on %s"
+                        "visitors would get a 404 for %s%s, because a file is served only if %s may read it; run chmod a+r on the files in %s that visitors should get"
                                 .formatted(
                                         withheld.getFirst(),
                                         withheld.size() > 1 ? " and others" : "",
