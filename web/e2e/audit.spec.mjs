@@ -6,7 +6,7 @@ test.use({ ownNodes: 1, sites: "" });
 
 /** Turns on observation, and visits a page until its cached copy has been checked. */
 async function observe(cluster, node, path) {
-    await node.applyConfig(`${cluster.origin.configFor([SITE])}    observe: on\n`, 0);
+    await node.applyConfig(`${cluster.origin.configFor([SITE])}    observe: on\n    ignore-random: request\n`, 0);
     await expect
         .poll(async () => {
             await node.visit(path);
@@ -29,7 +29,7 @@ test("the report tells leaks, edits and nonces apart", async ({ page, cluster, n
         ({
             "/offers": `Offers for ${headers["user-agent"].split(" ")[0]} today `,
             "/stock": `We have ${edition} left `,
-            "/form": `The nonce is ${crypto.randomUUID()} now `,
+            "/form": `<a href="/send?request=${crypto.randomUUID()}">Send</a> `,
         })[url] ?? "";
     await observe(cluster, node, "/stock");
     edition++;
@@ -40,7 +40,8 @@ test("the report tells leaks, edits and nonces apart", async ({ page, cluster, n
             await node.visit(path, { client: `198.51.100.${visitor}`, agent: `Guest${visitor}` });
         }
         const { groups } = (await node.json("/admin/audit")).sites[0];
-        expect(groups.map((each) => each.result)).toEqual(["personalized", "outdated", "volatile"]);
+        const results = groups.map((each) => each.result);
+        expect(results, JSON.stringify(groups)).toEqual(["personalized", "outdated", "volatile"]);
     }).toPass({ intervals: [50] });
 
     await page.goto("/ui/");

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.audit;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
@@ -30,6 +31,7 @@ final class VersionHistory {
     private static final int STEADY_RESPONSES = 6;
 
     private final List<Visit> visits = new ArrayList<>();
+    private OptionalLong copy = OptionalLong.empty();
     private boolean isRandom;
     private boolean isPersonalized;
 
@@ -57,11 +59,13 @@ final class VersionHistory {
 
     /**
      * Adds the version of a cached copy, whose requester is unknown, unless it is already listed.
+     * A copy is added only once, because it would otherwise seem to return when it is forgotten.
      */
     void addCopy(long version) {
-        if (firstVisitWith(version) < 0) {
+        if (!copy.equals(OptionalLong.of(version)) && firstVisitWith(version) < 0) {
             add(/* requester= */ version, version);
         }
+        copy = OptionalLong.of(version);
     }
 
     /** Returns whether the same request has been seen to get different versions without an edit. */
