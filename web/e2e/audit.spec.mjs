@@ -6,7 +6,10 @@ test.use({ ownNodes: 1, sites: "" });
 
 /** Turns on observation, and visits a page until its cached copy has been checked. */
 async function observe(cluster, node, path) {
-    await node.applyConfig(`${cluster.origin.configFor([SITE])}    observe: on\n    ignore-random: request\n`, 0);
+    await node.applyConfig(
+        `${cluster.origin.configFor([SITE])}    observe: on\n    ignore-random: request\n`,
+        0,
+    );
     await expect
         .poll(async () => {
             await node.visit(path);

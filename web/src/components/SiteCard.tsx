@@ -35,7 +35,11 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
     const isLocal = site.hosts.every(({ url }) => url.startsWith("http://localhost"));
     const application = site.hosts[0]?.application;
     return (
-        <section className={`panel site-card${href === null ? " large" : ""}`} aria-label={name} ref={handOverFocus}>
+        <section
+            className={`panel site-card${href === null ? " large" : ""}`}
+            aria-label={name}
+            ref={handOverFocus}
+        >
             <header>
                 {href === null ? null : (
                     <h2>

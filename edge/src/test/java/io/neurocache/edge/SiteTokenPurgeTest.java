@@ -66,6 +66,7 @@ final class SiteTokenPurgeTest {
                                             version))));
 
     private final Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+
     @SuppressWarnings("NullAway.Init")
     private VirtualEdge rig;
 

@@ -58,8 +58,8 @@ final class VersionHistory {
     }
 
     /**
-     * Adds the version of a cached copy, whose requester is unknown, unless it is already listed.
-     * A copy is added only once, because it would otherwise seem to return when it is forgotten.
+     * Adds the version of a cached copy, whose requester is unknown, unless it is already listed. A
+     * copy is added only once, because it would otherwise seem to return when it is forgotten.
      */
     void addCopy(long version) {
         if (!copy.equals(OptionalLong.of(version)) && firstVisitWith(version) < 0) {
