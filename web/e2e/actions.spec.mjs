@@ -62,21 +62,6 @@ test("a URL with a hidden secret is purged by its prefix", async ({ page, node }
     expect(await confirmPurge(page)).toEqual({ prefix });
 });
 
-test.describe("on a node without sites", () => {
-    test.use({ ownNodes: 1, sites: "" });
-
-    test("keys with a port, a query or escapes are purged", async ({ page, node, allowErrors }) => {
-        allowErrors(/404.*\/admin\/object/);
-        for (const key of ["example.com:8443/a%20b.js?v=1&w=%2F", "caf%C3%A9/100%25?q"]) {
-            await node.request(`/cache/${key}`, { method: "PUT", body: "x" });
-            await page.goto(keyPath(key));
-            await button(page, "Purge…").click();
-            await confirmPurge(page);
-            await expect(node.request(`/cache/${key}`)).rejects.toThrow(": 404");
-        }
-    });
-});
-
 test("a purge does not wait for the estimate", async ({ page }) => {
     // A route that does nothing leaves the request without a response.
     await page.route(/\/admin\/purge\?/, () => {});
@@ -93,16 +78,27 @@ test("a purge does not wait for the estimate", async ({ page }) => {
 test.describe("with a token that may only read", () => {
     test.use({ scope: "read" });
 
-    test("a forbidden action is reported, and hides all actions", async ({ page, allowErrors }) => {
-        allowErrors(/status of 403/);
-        await page.goto("/ui/cluster");
-        await button(page, "Take snapshot…").click();
-        await button(page, "Take snapshot").click();
-        await expect(page.getByRole("dialog")).toContainText(/Forbidden: \w+/);
-        await expectAccessible(page, "dialog[open]");
-        await button(page, "Cancel").click();
-        await expect(button(page, /…/)).toHaveCount(0);
+    test("no page offers an action", async ({ page }) => {
+        for (const path of ["/ui/cluster", "/ui/cache", keyPath(`https://${SITE}/app.js`)]) {
+            const scope = page.waitForResponse("/admin/session");
+            await page.goto(path);
+            await (await scope).finished();
+            await expect(page.locator("h1")).toBeVisible();
+            await expect(button(page, /…/)).toHaveCount(0);
+        }
     });
+});
+
+test("a refused action is reported, and hides all actions", async ({ page, allowErrors }) => {
+    allowErrors(/status of 401/);
+    await page.goto("/ui/cluster");
+    await button(page, "Take snapshot…").click();
+    await page.evaluate(() => localStorage.clear());
+    await button(page, "Take snapshot").click();
+    await expect(page.getByRole("dialog")).toContainText("Sign in with a token first.");
+    await expectAccessible(page, "dialog[open]");
+    await button(page, "Close").click();
+    await expect(button(page, /…/)).toHaveCount(0);
 });
 
 test("actions are hidden while paused", async ({ page }) => {

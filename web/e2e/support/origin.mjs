@@ -10,6 +10,7 @@ const PAGES = {
     "/cart": [200, { "cache-control": "max-age=60", "set-cookie": "session=1" }],
     "/site.css": [200, { ...SHARED, "content-type": "text/css" }],
     "/photo.png": [200, { ...SHARED, "content-type": "image/png" }],
+    "/tagged": [200, { ...SHARED, "cache-tag": "sale" }],
     "/search": [200, PRIVATE],
     "/wp-login.php": [404, PRIVATE],
 };
@@ -22,7 +23,7 @@ export class Origin {
             this.#render().then(() => response.writeHead(200, PRIVATE).end());
             return;
         }
-        const [status, headers] = PAGES[request.url] ?? [200, SHARED];
+        const [status, headers] = this.pages[request.url] ?? [200, SHARED];
         response.writeHead(this.isFailing ? 500 : status, {
             "content-type": "text/html",
             "content-length": this.bodyBytes,
@@ -38,6 +39,9 @@ export class Origin {
         this.#lastRender = this.#lastRender.then(() => setTimeout(100));
         return this.#lastRender;
     }
+
+    /** The status and the headers for each path. Tests can change them. */
+    pages = { ...PAGES };
 
     isFailing = false;
 

@@ -8,8 +8,9 @@ export function button(within, name) {
     return within.getByRole("button", { name, exact: true });
 }
 
-export function keyPath(key) {
-    return `/ui/cache/key/${encodeURIComponent(key)}`;
+/** Returns the path of an object's page. The name is a URL or /cache/KEY. */
+export function keyPath(name) {
+    return `/ui/cache/object?url=${encodeURIComponent(name)}`;
 }
 
 /** Locates the node that the cluster graph marks as the leader. */
@@ -71,6 +72,15 @@ export async function loadedCount(page) {
 /** Lets `?rec=NAME.ndjson` open a recording, by default the simulated one of that name. */
 export function serveRecording(page, name, body = recordingOf(fixtures[name]())) {
     return page.route(`**/ui/${name}.ndjson`, (route) => route.fulfill({ body }));
+}
+
+/** Lets the next requests for a URL reach the node, but keeps its replies from the page. */
+export function loseReplies(page, url, times) {
+    const lose = async (route) => {
+        await route.fetch();
+        await route.abort();
+    };
+    return page.route(url, lose, { times });
 }
 
 /** Clicks a button that saves a file, and returns the file. */

@@ -19,8 +19,13 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
         }
         if (!isOpen && element.open) element.close();
     }, [isOpen]);
+    const closed = () => {
+        // The button that opened the dialog may have gone, together with the site that it removed.
+        if (document.activeElement === document.body) focusPage();
+        onClose();
+    };
     return (
-        <dialog ref={dialog} onClose={onClose} aria-label={title}>
+        <dialog ref={dialog} onClose={closed} aria-label={title}>
             {isOpen ? (
                 <div className="dialog-body">
                     <h2>{title}</h2>
@@ -29,4 +34,27 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
             ) : null}
         </dialog>
     );
+}
+
+function focusPage(): void {
+    document.querySelector("main")?.focus({ preventScroll: true });
+}
+
+/** A ref for an element that an action removes. It passes the focus to the page before it goes. */
+export function handOverFocus(element: HTMLElement): () => void {
+    return () => {
+        if (element.contains(document.activeElement)) focusPage();
+    };
+}
+
+/**
+ * Returns a ref for the element that takes the focus whenever `outcome` changes to something other
+ * than null. The button that has led to an outcome is disabled or gone, and cannot keep the focus.
+ */
+export function useFocusAfter(outcome: unknown) {
+    const element = useRef<HTMLButtonElement>(null);
+    useEffect(() => {
+        if (outcome !== null) element.current?.focus();
+    }, [outcome]);
+    return element;
 }

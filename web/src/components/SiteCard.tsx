@@ -10,6 +10,7 @@ import {
 import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { CachedPages } from "./CachedPages";
 import { Link } from "./Link";
+import { handOverFocus } from "./Modal";
 import { SavedBytes } from "./SavedBytes";
 import { SiteCharts } from "./SiteCharts";
 
@@ -26,6 +27,7 @@ interface SiteCardProps {
 
 /** Shows a site's application, origins and certificate, its traffic, and its actions. */
 export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: SiteCardProps) {
+    const canPurge = useCanModify("purge");
     const canModify = useCanModify();
     const name = siteName(site.site);
     const origins = new Set(site.hosts.flatMap((host) => host.origins.map(shortOrigin)));
@@ -33,7 +35,11 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
     const isLocal = site.hosts.every(({ url }) => url.startsWith("http://localhost"));
     const application = site.hosts[0]?.application;
     return (
-        <section className={`panel site-card${href === null ? " large" : ""}`} aria-label={name}>
+        <section
+            className={`panel site-card${href === null ? " large" : ""}`}
+            aria-label={name}
+            ref={handOverFocus}
+        >
             <header>
                 {href === null ? null : (
                     <h2>
@@ -63,13 +69,13 @@ export function SiteCard({ site, href, period, onPurge, onChange, onRemove }: Si
                         Sent <b>{bytes(site.bytes)}</b>
                     </span>
                 </p>
-                {canModify ? (
+                {canPurge ? (
                     <div className="buttons">
                         <button type="button" onClick={onPurge}>
                             Purge…
                         </button>
                         {/* Routes that belong to no site are reported as a site without hosts. */}
-                        {site.hosts.length === 0 ? null : (
+                        {site.hosts.length === 0 || !canModify ? null : (
                             <>
                                 <button type="button" onClick={onChange}>
                                     Change…

@@ -24,6 +24,7 @@ paths:
             pages: { type: string, description: The URL of a site whose pages are purged. Its static files are kept. }
             tags: { type: array, items: { type: string, maxLength: 256 }, minItems: 1, maxItems: 1000 }
             all: { const: true }
+            site: { type: string, description: "Limits the purge to the site that lists this host, or to the default site if it is *." }
             soft: { type: boolean, description: Marks the objects as stale instead of removing them. }
       responses:
         "200": &confirmed { description: The purge is confirmed and no node serves the old content anymore., json: { record: edge.handler.write.PurgeReply } }
@@ -235,6 +236,7 @@ paths:
       summary: Returns the most requested objects.
       query:
         prefix: Selects the objects whose key or URL starts with this prefix.
+        search: Selects the stored objects whose URL, or /cache/KEY, contains this text. An asterisk stands for any text.
         by: Set to "bytes" to sort by traffic instead of by requests.
         limit: The maximum number of objects to return (up to 1000).
       responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Top } } }

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the commands that read what a node reports over HTTP, against a node with fixed pages. */
 class NodeCommandsIT {
     private static final String OBJECT =
-            "{\"key\":\"a\",\"size\":10,\"hash\":\"0f0f0f0f\",\"expires_ms\":60000,\"requests\":7,\"edges\":[1,3]}";
+            "{\"key\":\"a\",\"size\":10,\"hash\":\"0f0f0f0f\",\"expires_ms\":60000,\"requests\":7,\"edges\":[1,3],\"upload\":true}";
 
     @TempDir Path folder;
 
@@ -387,6 +387,16 @@ class NodeCommandsIT {
         assertEquals(2, run("cache", "purge", "--pages", "a.example", "--dry-run"));
         assertEquals(0, run("cache", "purge", "--pages", "a.example"));
         assertEquals("{\"soft\":false,\"pages\":\"a.example\"}", bodies.getLast());
+    }
+
+    @Test
+    void aPurgeCanBeLimitedToASite() {
+        pages.put("/purge", "{\"index\":17}");
+        assertEquals(2, run("cache", "purge", "--all", "--site", "a.example"));
+        assertThat(err.toString(UTF_8)).contains("everything of a.example would be purged");
+        assertEquals(2, run("cache", "purge", "--tag", "t", "--site", ""));
+        assertEquals(0, run("cache", "purge", "--tag", "t", "--site", "a.example"));
+        assertEquals("{\"soft\":false,\"tags\":[\"t\"],\"site\":\"a.example\"}", bodies.getLast());
     }
 
     @Test
@@ -954,7 +964,13 @@ class NodeCommandsIT {
         String patch = "--- a/o.yaml\n+++ b/o.yaml\n@@ -1 +1 @@\n-a\r\n+ü\r\n";
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "It follows a file.", "/o.yaml", patch, List.of(), List.of());
+                        List.of(),
+                        "It follows a file.",
+                        "/o.yaml",
+                        patch,
+                        List.of(),
+                        List.of(),
+                        "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -974,7 +990,7 @@ class NodeCommandsIT {
             boolean isTerminal, String reply, boolean isApplied) throws IOException {
         var checked =
                 new AdminReply.ConfigChecked(
-                        List.of(), "", "", "", List.of(), List.of("allow on a.test"));
+                        List.of(), "", "", "", List.of(), List.of("allow on a.test"), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -1001,7 +1017,8 @@ class NodeCommandsIT {
     @Test
     void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
         var checked =
-                new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of(), List.of());
+                new AdminReply.ConfigChecked(
+                        List.of(), "", "/o.yaml", "", List.of(), List.of(), "");
         edge.createContext(
                 "/admin/config",
                 exchange -> {

@@ -14,6 +14,7 @@ import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
+import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.raft.auth.SharedSecret;
@@ -374,11 +375,16 @@ public final class Daemon {
     private void announceReady(Node node, Reloader reloader, DataDirectory data) {
         HostPort shown = new HostPort(settings.listen().host(), node.edge.address().getPort());
         LOG.info("ready on http://{} and https://{}", shown, shown);
+        var greeting =
+                new Greeting(
+                        settings.id(), node.edge, node.operators, settings.origins(), System.out);
         if (!reloader.isOpen()) {
             LOG.info("not serving any sites until the cluster's configuration is active");
-        } else if (settings.options().isInteractive()) {
-            new Greeting(settings.id(), node.edge, node.operators, settings.origins(), System.out)
-                    .print(shown, node.applications, settings.arguments());
+        }
+        if (reloader.isOpen() && settings.options().isInteractive()) {
+            greeting.print(shown, node.applications, settings.arguments());
+        } else if (Options.isInTerminal()) {
+            greeting.printDashboard(shown);
         }
         reloader.warnOfIgnoredSites();
 

@@ -4,6 +4,7 @@ import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.admin.Unavailability;
 import io.neurocache.neurod.config.Origins;
+import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.StartException;
 import java.util.Collections;
 import java.util.List;
@@ -84,7 +85,7 @@ final class SitePortStatus {
     }
 
     private static String retried(ListenException failure) {
-        StartException e = BindErrors.ofSite(failure);
+        StartException e = BindErrors.ofSite(failure, PortCheck.OTHER_PORT);
         return e.getMessage() + "; " + e.hint() + "; the node will keep trying";
     }
 }

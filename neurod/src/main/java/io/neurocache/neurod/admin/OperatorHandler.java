@@ -40,7 +40,6 @@ import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.http.Responses;
 import io.neurocache.neurod.config.Origins;
-import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
@@ -167,10 +166,8 @@ public final class OperatorHandler implements ExchangeHandler {
                         settings,
                         configs,
                         relayApi,
-                        next ->
-                                members.members().size() <= 1
-                                        ? PortCheck.problems(origins, edge.openListeners(), next)
-                                        : List.of());
+                        edge,
+                        () -> origins);
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);
@@ -684,7 +681,7 @@ public final class OperatorHandler implements ExchangeHandler {
     private void explain(Exchange exchange) throws RequestException {
         SiteQueries site = onlySite(exchange);
         Query query = read(exchange, site);
-        String url = query.text("url");
+        String url = metrics.parts().traffic().inFull(query.text("url"));
         if (url.isBlank()) {
             throw new RequestException(
                     "The query parameter \"url\" is required and must be a URL or a path.");
@@ -735,7 +732,9 @@ public final class OperatorHandler implements ExchangeHandler {
         long now = System.currentTimeMillis();
         return new Explanation(
                 report,
-                Diagnosis.of(report, trafficApi.sampleOfSite(report), now),
+                copies.objects().stream().anyMatch(AdminReply.CachedObject::upload)
+                        ? Diagnosis.ofUpload()
+                        : Diagnosis.of(report, trafficApi.sampleOfSite(report), now),
                 origins.file(),
                 cluster.status().node(),
                 edges,

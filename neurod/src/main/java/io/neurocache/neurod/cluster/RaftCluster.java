@@ -5,6 +5,7 @@ import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.cluster.server.Lease;
@@ -15,6 +16,7 @@ import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
@@ -211,6 +213,17 @@ public final class RaftCluster implements Cluster {
 
     @Override
     public void purge(Purge purge, Consumer<Outcome> callback) {
+        if (purge.target() == Purge.Target.TAGS
+                && purge.names().stream().anyMatch(SiteTags::isDerived)
+                && access.status().clusterVersion() < TokenList.SITE_SINCE) {
+            callback.accept(
+                    new Outcome.Unknown(
+                            Reason.REJECTED,
+                            "until the upgrade is finalized, a site can be purged only by URL or"
+                                    + " prefix; upgrade all nodes, and then run neuroctl cluster"
+                                    + " finalize"));
+            return;
+        }
         List<ByteString> names = purge.names().stream().map(ByteString::utf8).toList();
         // Omit the nonce when purging only URL keys. Applying such a purge twice merely causes an
         // extra fetch, which does not justify making the cluster remember the nonce.

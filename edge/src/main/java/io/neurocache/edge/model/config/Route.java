@@ -15,6 +15,7 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StaleWindow;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
+import io.neurocache.edge.model.coherence.SiteTags;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class Route {
      * The implicit tag of the default site's pages. That site accepts any host name, so it cannot
      * be purged by prefix.
      */
-    public static final String DEFAULT_SITE_TAG = "neurocache-site:default";
+    public static final String DEFAULT_SITE_TAG = SiteTags.DEFAULT_SITE;
 
     /** An estimate from Last-Modified would leave a site uncached just after each deployment. */
     private static final Duration BUCKET_TTL = Duration.ofMinutes(10);

@@ -96,8 +96,15 @@ public interface AdminReply {
      *
      * @param presets the presets from which a site can choose
      * @param acme whether the cluster obtains certificates through ACME
+     * @param listen the listeners that a new site gets, such as {@code http://0.0.0.0:80}
+     * @param trustedProxies the address ranges of the proxies in front of the nodes
      */
-    record Sites(List<Site> sites, List<PresetName> presets, boolean acme) {}
+    record Sites(
+            List<Site> sites,
+            List<PresetName> presets,
+            boolean acme,
+            List<String> listen,
+            List<String> trustedProxies) {}
 
     /** A value of the {@code preset} setting, and the application that it is for. */
     record PresetName(String preset, String application) {}
@@ -130,8 +137,9 @@ public interface AdminReply {
      * @param origins the site's own origins, without those of its routes
      * @param preset the name of a preset, or {@code auto} or {@code none}
      * @param http {@code serve} or {@code redirect}
+     * @param listen the site's listeners, or an empty list if the node's own port serves it
      */
-    record SiteSettings(List<String> origins, String preset, String http) {}
+    record SiteSettings(List<String> origins, String preset, String http, List<String> listen) {}
 
     /** Why a host has no certificate that browsers trust, and what the operator should do. */
     record MissingCertificate(String cause, String nextStep, boolean orderFailed) {
@@ -248,6 +256,9 @@ public interface AdminReply {
     /**
      * A row in a top list. It counts the requests that share a path, client or other attribute, and
      * the time those requests spent waiting for origins.
+     *
+     * @param example for a path, the URL with its query that accounts for most of the row. It is
+     *     empty in the other lists.
      */
     record TopEntry(
             String name,
@@ -256,7 +267,8 @@ public interface AdminReply {
             long origin,
             long errors,
             long bytes,
-            long originMs) {}
+            long originMs,
+            String example) {}
 
     /**
      * The response from {@code /admin/slab}, which shows how the pages of the slab (the cache file)
@@ -273,6 +285,7 @@ public interface AdminReply {
      * @param hash the CRC-32C of the body, in hexadecimal
      * @param requests the number of hits recorded in the cluster's catalog of cached objects, or 0
      *     if the catalog does not list this object
+     * @param upload whether a client stored the object with PUT, so that no origin can supply it
      */
     record CachedObject(
             String key,
@@ -280,12 +293,13 @@ public interface AdminReply {
             String hash,
             long expiresMs,
             long requests,
-            List<Integer> edges) {}
+            List<Integer> edges,
+            boolean upload) {}
 
     /**
      * The response from {@code /admin/top}, which lists the most requested objects.
      *
-     * @param complete whether the whole catalog was read
+     * @param complete whether the whole catalog was read or, in a search, all matches were ranked
      */
     record Top(List<CachedObject> objects, boolean complete) {}
 
@@ -301,10 +315,12 @@ public interface AdminReply {
     /**
      * The response from {@code /admin/purge}, which reports how much a purge would remove.
      *
+     * @param uploads how many of the objects are uploads, which a purge deletes for good
      * @param complete false if there were too many objects to count or if some nodes did not reply
      */
     record PurgeCount(
             long objects,
+            long uploads,
             long bytes,
             List<Integer> edges,
             boolean complete,
@@ -462,6 +478,8 @@ public interface AdminReply {
      *     such file or no change
      * @param warnings the problems that do not prevent the change, such as an unreachable origin
      * @param droppedAccess the access rules that the change removes from sites that remain
+     * @param lostHost the host of this request if a site would take it away from the dashboard, or
+     *     else an empty string
      */
     record ConfigChecked(
             List<String> changes,
@@ -469,7 +487,8 @@ public interface AdminReply {
             String file,
             String patch,
             List<String> warnings,
-            List<String> droppedAccess) {}
+            List<String> droppedAccess,
+            String lostHost) {}
 
     /**
      * The response to {@code PUT /admin/config}, which contains the new version number and the
