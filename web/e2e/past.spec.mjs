@@ -50,6 +50,12 @@ async function servePast(page, archive = ARCHIVE) {
         const columns = ["outcomes.hit", "outcomes.error"];
         return route.fulfill({ json: { step: 60, columns, nodes } });
     });
+    await page.route(/\/admin\/past/, (route) => {
+        const incidents = archive
+            .filter(({ kind }) => kind === "incident")
+            .map((each) => ({ ...each, node: 1, message: each.text, hint: "", course: [] }));
+        return route.fulfill({ json: { incidents, downtimes: [] } });
+    });
     await page.route(/\/admin\/events/, (route) => {
         const { kinds, from = 0, to = NOW, limit = 100 } = queryOf(route.request());
         const found = archive
@@ -112,7 +118,10 @@ test("the cluster of the past has a term, but no log indexes", ALTERED, async ({
 
 test("a link to a time without history says so", async ({ page }) => {
     await page.goto(`/ui/overview?t=${NOW - 200 * HOUR}`);
-    await expect(page.getByTestId("past")).toContainText("n1 has no history for that time");
+    await expect(page.getByTestId("past")).toContainText(
+        "n1 has no history for that time. The history is kept for 7 days.",
+    );
+    await expect(page.getByLabel("Problems")).toContainText("No data is available for this time.");
 });
 
 test("a page load limits each request for the past", ALTERED, async ({ page }) => {

@@ -12,6 +12,7 @@ import { DEFAULT_CAPACITY, MAX_CAPACITY } from "./domain/eventLog";
 import { Dashboard, HIDDEN_MS } from "./store/dashboard";
 import { DashboardContext } from "./store/hooks";
 import { currentLocation } from "./store/location";
+import { timeInUrl } from "./store/timeInUrl";
 
 function logCapacity(): number {
     const requested = Number(currentLocation().query.get("keep") ?? DEFAULT_CAPACITY);
@@ -35,8 +36,7 @@ async function openFromNode(dashboard: Dashboard, name: string, t: number | null
 
 function start(dashboard: Dashboard): void {
     const { query } = currentLocation();
-    const time = Number(query.get("t") ?? "live");
-    const t = Number.isFinite(time) ? time : null;
+    const t = timeInUrl();
     const recording = query.get("rec");
     if (recording === null) dashboard.start(t);
     else void openFromNode(dashboard, recording, t);

@@ -99,9 +99,9 @@ export class Cluster {
         }
     }
 
-    async kill(id) {
+    async kill(id, signal = "SIGKILL") {
         const { child, exited } = this.#processes.get(id);
-        child.kill("SIGKILL");
+        child.kill(signal);
         await exited;
     }
 

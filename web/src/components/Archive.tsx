@@ -1,9 +1,11 @@
 import { useDeferredValue, useMemo, useState } from "react";
-import { clock, exactTime, nodeName } from "../domain/format";
-import { type Entry, happeningOf, latestEntries } from "../domain/happenings";
+import type { WireEvent } from "../api/wire";
+import { clock, count, exactTime, nodeNames } from "../domain/format";
+import { type Entry, type Happening, happeningOf, latestEntries } from "../domain/happenings";
 import { useArchive } from "../store/archive";
 import { useDashboard, useLocation, useView } from "../store/hooks";
-import { linkTo, navigate, pushQuery } from "../store/location";
+import { pushQuery } from "../store/location";
+import { visit } from "../store/timeInUrl";
 import { EventSign } from "./EventSign";
 import { Panel } from "./Panel";
 import { TextFilter } from "./TextFilter";
@@ -31,18 +33,24 @@ export function Archive() {
     const kinds = FILTERS.find(([each]) => each === query.get("kinds"))?.[0] ?? "";
     const text = useDeferredValue(query.get("q") ?? "");
     const [limit, setLimit] = useState(PAGE);
-    const page = useArchive(`${new URLSearchParams({ kinds, q: text, limit: String(limit) })}`);
+    // The search covers what the rows show, which includes words that the node does not store.
+    const loaded = text === "" ? limit : MAX_ENTRIES;
+    const page = useArchive(`${new URLSearchParams({ kinds, limit: String(loaded) })}`);
     // biome-ignore lint/correctness/useExhaustiveDependencies: the journal changes with `revision`.
-    const days = useMemo(() => {
-        const byDay = new Map<string, Entry[]>();
-        for (const entry of latestEntries(page.entries, journal.events)) {
-            const isWanted = kinds === "" || kinds.includes(entry.kind);
-            if (!isWanted || !entry.text.toLowerCase().includes(text.toLowerCase())) continue;
-            const day = DAY.format(entry.since);
-            byDay.set(day, [...(byDay.get(day) ?? []), entry]);
-        }
-        return [...byDay];
-    }, [journal, revision, page, kinds, text]);
+    const archived = useMemo(() => journal.events.findLast(isArchived), [journal, revision]);
+    // biome-ignore lint/correctness/useExhaustiveDependencies: only `archived` events change the rows.
+    const rows = useMemo(
+        () =>
+            latestEntries(page.entries, journal.events)
+                .filter(({ kind }) => kinds === "" || kinds.includes(kind))
+                .map((entry) => rowOf(entry, Math.max(entry.until, journal.state.t)))
+                .filter((row) =>
+                    `${row.text} ${row.note}`.toLowerCase().includes(text.trim().toLowerCase()),
+                ),
+        [journal, archived, page, kinds, text],
+    );
+    const days = [...Map.groupBy(rows.slice(0, limit), ({ t }) => DAY.format(t))];
+    const hasMore = rows.length > limit || (page.hasMore && loaded < MAX_ENTRIES);
     const filters = (
         <>
             <fieldset className="chips plain">
@@ -71,13 +79,19 @@ export function Archive() {
                 <div key={day}>
                     <h3>{day}</h3>
                     <ol className="latest">
-                        {entries.map((entry) => (
-                            <Row key={`${entry.id} ${entry.since}`} entry={entry} />
+                        {entries.map((row) => (
+                            <Row key={row.key} row={row} />
                         ))}
                     </ol>
                 </div>
             ))}
-            {page.hasMore && limit < MAX_ENTRIES ? (
+            {page.hasMore && loaded === MAX_ENTRIES && !page.isLoading ? (
+                <p className="soft">
+                    Only the latest {count(MAX_ENTRIES)} events are loaded. Choose a type to reach
+                    older ones.
+                </p>
+            ) : null}
+            {hasMore && limit < MAX_ENTRIES ? (
                 <button type="button" onClick={() => setLimit(Math.min(MAX_ENTRIES, limit * 3))}>
                     Load older
                 </button>
@@ -86,24 +100,34 @@ export function Archive() {
     );
 }
 
-function Row({ entry }: { entry: Entry }) {
+function isArchived({ type }: WireEvent): boolean {
+    return type === "archived";
+}
+
+interface ArchiveRow extends Happening {
+    key: string;
+}
+
+function rowOf(entry: Entry, now: number): ArchiveRow {
+    const happening = happeningOf(entry, now);
+    const seen = entry.kind === "incident" ? `, seen by ${nodeNames(entry.nodes)}` : "";
+    return { ...happening, note: happening.note + seen, key: `${entry.id} ${entry.since}` };
+}
+
+function Row({ row: { kind, text, note, t, shownAt } }: { row: ArchiveRow }) {
     const dashboard = useDashboard();
-    const now = Math.max(entry.until, dashboard.journal.state.t);
-    const { kind, text, note, t, shownAt } = happeningOf(entry, now);
-    const seen =
-        entry.kind === "incident" ? `, seen by ${entry.nodes.map(nodeName).join(", ")}` : "";
-    const show = async () => {
-        await dashboard.goTo(shownAt);
-        navigate(linkTo("/overview"));
-    };
     return (
         <li>
-            <button type="button" onClick={show} title={`${exactTime(t)}: go to this moment`}>
+            <button
+                type="button"
+                onClick={() => visit(dashboard, shownAt, "/overview")}
+                title={`${exactTime(t)}: go to this moment`}
+            >
                 <time dateTime={new Date(t).toISOString()}>{clock(t)}</time>
                 <EventSign kind={kind} />
                 <span className="says">
                     {text}
-                    <small>{note + seen}</small>
+                    <small>{note}</small>
                 </span>
             </button>
         </li>

@@ -1,4 +1,5 @@
-import { ago, clock, count, duration, exactTime, nodeName } from "../domain/format";
+import { describePast } from "../domain/describePast";
+import { ago, clock, clockOn, count, duration, exactTime, nodeName } from "../domain/format";
 import { useDashboard, useTick, useView } from "../store/hooks";
 import type { View } from "../store/view";
 import { StatusSign } from "./StatusSign";
@@ -36,7 +37,15 @@ export function Banners() {
 
 function PastBanner({ view }: { view: View }) {
     const now = useTick();
-    const { source, state, newCount } = view;
+    const { source, state, newCount, past, pendingTime } = view;
+    const present = now + view.clockOffset;
+    if (pendingTime !== null) {
+        return (
+            <div className="banner" role="status" aria-busy="true">
+                Loading the data from {clockOn(pendingTime, present)}…
+            </div>
+        );
+    }
     if (!view.isLoaded || view.isLive) return null;
     const word = view.isPlaying ? "Replaying" : "Paused at";
     return (
@@ -48,7 +57,10 @@ function PastBanner({ view }: { view: View }) {
                 </span>
             ) : (
                 <span>
-                    {word} {clock(state.t)}, {ago(state.t, now + view.clockOffset)}. {extent(view)}
+                    {word} {clockOn(state.t, present)}, {ago(state.t, present)}.{" "}
+                    {past === null
+                        ? "All pages show data from that time."
+                        : describePast(past, state.t)}
                 </span>
             )}
             {source.kind === "recording" ? (
@@ -58,14 +70,6 @@ function PastBanner({ view }: { view: View }) {
             ) : null}
         </div>
     );
-}
-
-/** Returns a sentence that tells the user how much data is available for the displayed time. */
-function extent({ historyStepMs, state }: View): string {
-    if (historyStepMs === null) return "All pages show data from that time.";
-    return historyStepMs === 0
-        ? `${nodeName(state.self)} has no history for that time. Either the node was not running, or the time is more than 7 days ago.`
-        : `History is available for traffic, origins, nodes and problems, in steps of ${duration(historyStepMs)}.`;
 }
 
 function Malformed({ count: malformed }: { count: number }) {

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
-import { type Finding, type Site, shareCounts, shareOf, sharePercent } from "../domain/siteTraffic";
+import { type Finding, type Site, shareCounts, sharePercent } from "../domain/siteTraffic";
 import { ChangeDialog } from "./ChangeDialog";
 import { FindingActions } from "./Findings";
 
@@ -8,7 +8,7 @@ import { FindingActions } from "./Findings";
 export function CachedPages({ site, period }: { site: Site; period: string }) {
     const [change, setChange] = useState<Change | null>(null);
     const { obstacle } = site.pages;
-    const share = shareOf([site]);
+    const { share } = site;
     return (
         <div className="cached-pages" data-testid="pages">
             <p>

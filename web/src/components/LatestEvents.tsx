@@ -2,6 +2,7 @@ import { memo } from "react";
 import { exactTime, timeBefore } from "../domain/format";
 import type { Happening } from "../domain/happenings";
 import { useDashboard } from "../store/hooks";
+import { visit } from "../store/timeInUrl";
 import { EventSign } from "./EventSign";
 
 interface LatestEventsProps {
@@ -24,7 +25,7 @@ export const LatestEvents = memo(function LatestEvents({ happenings, limit }: La
                 <li key={`${t} ${text}`}>
                     <button
                         type="button"
-                        onClick={() => void dashboard.goTo(shownAt)}
+                        onClick={() => visit(dashboard, shownAt)}
                         title={`${exactTime(t)}: go to this moment`}
                     >
                         <EventSign kind={kind} />

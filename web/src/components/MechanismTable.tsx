@@ -1,8 +1,8 @@
 import { count } from "../domain/format";
-import type { Account } from "../domain/prediction";
+import { accountRows, type Totals } from "../domain/prediction";
 
 /** Lists the waits that each mechanism has avoided, and accounts for every origin request. */
-export function MechanismTable({ account }: { account: Account }) {
+export function MechanismTable({ total }: { total: Totals }) {
     return (
         <table className="mechanisms">
             <thead>
@@ -17,7 +17,7 @@ export function MechanismTable({ account }: { account: Account }) {
                 </tr>
             </thead>
             <tbody>
-                {account.rows.map(({ name, meaning, waits, requests }) => (
+                {accountRows(total).map(({ name, meaning, waits, requests }) => (
                     <tr key={name}>
                         <th scope="row">
                             {name} <small>{meaning}</small>
@@ -30,9 +30,9 @@ export function MechanismTable({ account }: { account: Account }) {
             <tfoot>
                 <tr>
                     <th scope="row">Total</th>
-                    <td className="number">{count(account.waits)}</td>
+                    <td className="number">{count(total.all.waits_avoided)}</td>
                     <td className="number" data-testid="received">
-                        {count(account.received)}
+                        {count(total.received)}
                     </td>
                 </tr>
             </tfoot>

@@ -83,17 +83,19 @@ function useTrends(traffic: Traffic): (number | null)[][] {
 const SHOWN_ROUTES = 3;
 
 function OriginRow({ origin, trend }: { origin: OriginTraffic; trend: (number | null)[] }) {
-    const { name, routes, ok, errors, p50, p95, isFailing, since, reason } = origin;
+    const { name, routes, ok, errors, p50, p95, isFailing, isContacted, since, reason } = origin;
     const failure = `${reason || "failing"}${since === null ? "" : ` since ${timeOfDay(since)}`}`;
     const more = routes.length - SHOWN_ROUTES;
     return (
         <tr className={isFailing ? "failing" : ""} data-origin={name}>
             <th scope="row">
                 <span className="who">
-                    <StatusSign tone={isFailing ? "bad" : "good"} />
+                    <StatusSign tone={isFailing ? "bad" : isContacted ? "good" : "unknown"} />
                     <span>
                         {name}
-                        <small>{isFailing ? failure : "healthy"}</small>
+                        <small>
+                            {isFailing ? failure : isContacted ? "healthy" : "no recent requests"}
+                        </small>
                     </span>
                 </span>
             </th>

@@ -1,22 +1,31 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
-import { duration, timeBefore } from "../domain/format";
-import { keyOf, kindOf } from "../domain/problems";
+import { duration, nodeNames, timeBefore } from "../domain/format";
+import {
+    effectOf,
+    failingUrl,
+    keyOf,
+    kindOf,
+    namesReporter,
+    type Problem,
+    usesOrigin,
+} from "../domain/problems";
 import { shellQuote } from "../domain/shellQuote";
-import { type Site, siteName, withoutCertificate } from "../domain/siteTraffic";
+import { type Site, type SiteTraffic, siteName, withoutCertificate } from "../domain/siteTraffic";
+import { reporting, silent } from "../domain/state";
 import { explainQuery } from "../screens/screens";
 import type { FoundFindings } from "../store/findings";
-import { useCanModify, useDisplayedTime } from "../store/hooks";
+import { useCanModify, useDisplayedTime, useLocation, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
-import { type ShownProblem, useService } from "../store/traffic";
+import { useService } from "../store/traffic";
 import { ChangeDialog } from "./ChangeDialog";
 import { Link } from "./Link";
 import { StatusSign } from "./StatusSign";
 
 interface ProblemsProps {
-    problems: readonly ShownProblem[];
-    /** The cache key of a failing URL to link to as an example, or null if none is known. */
-    failing: string | null;
+    problems: readonly Problem[];
+    /** The URLs with the most errors, or null if they are not known. */
+    top: SiteTraffic | null;
     found: FoundFindings;
     /**
      * When the most recent problem ended, or null if the loaded events contain no resolved problem.
@@ -30,51 +39,81 @@ interface ProblemsProps {
 }
 
 interface LimitButtonProps {
-    problem: ShownProblem;
+    problem: Problem;
     onChosen: (change: Change) => void;
 }
 
 /** Lists the current problems, most serious first, each with a suggested next step. */
-export function Problems({ problems, failing, found, lastEndedAt, onChosen }: ProblemsProps) {
+export function Problems({ problems, top, found, lastEndedAt, onChosen }: ProblemsProps) {
     const now = useDisplayedTime();
-    if (problems.length === 0) {
-        if (found.shown.length > 0) return null;
+    const { state } = useView();
+    if (problems.length === 0) return <NoProblems found={found} lastEndedAt={lastEndedAt} />;
+    return problems.map((problem) => {
+        const isOrigin = kindOf(problem) === "origin-failing";
+        const failing = isOrigin && top !== null ? failingUrl(top, problem.subject) : null;
+        const isAnonymous = state.nodes.length > 1 && !namesReporter(problem);
         return (
-            <p className="calm">
-                <StatusSign tone="good" />
+            <article key={keyOf(problem)} className="problem">
+                <h3 className={problem.severity === "error" ? "bad" : "warn"}>
+                    {problem.message.replace(/\.$/, "").replace(/^https?:\/\//, "")}
+                    <time dateTime={new Date(problem.since).toISOString()}>
+                        {duration(now - problem.since)}
+                    </time>
+                </h3>
+                <p>
+                    {isAnonymous ? `Seen by ${nodeNames(problem.nodes)}. ` : null}
+                    {effectOf(problem)} {problem.hint}
+                </p>
+                {failing === null ? null : (
+                    <Link href={linkTo("/explain", explainQuery(failing))}>
+                        Explain a failing URL
+                    </Link>
+                )}
+                <LimitButton problem={problem} onChosen={onChosen} />
+            </article>
+        );
+    });
+}
+
+/** Says that all is well, but only if every node has reported that. */
+function NoProblems({ found, lastEndedAt }: Pick<ProblemsProps, "found" | "lastEndedAt">) {
+    const now = useDisplayedTime();
+    const { state, isLoaded } = useView();
+    const unheard = silent(state);
+    if (!isLoaded || reporting(state).length === 0 || unheard.length > 0) {
+        return (
+            <p className="calm" aria-busy={!isLoaded}>
+                <StatusSign tone="unknown" />
                 <span>
-                    {found.isComplete && found.hiddenCount === 0
-                        ? "Nothing needs your attention."
-                        : "All nodes and origins are healthy."}
-                    {lastEndedAt === null
-                        ? null
-                        : ` The last problem ended at ${timeBefore(lastEndedAt, now)}.`}
+                    {!isLoaded
+                        ? "Loading…"
+                        : reporting(state).length === 0
+                          ? "No data is available for this time."
+                          : `There is no report from ${nodeNames(unheard)}. No other node reports a problem.`}
                 </span>
             </p>
         );
     }
-    return problems.map((problem) => (
-        <article key={keyOf(problem)} className="problem">
-            <h3 className={problem.severity === "error" ? "bad" : "warn"}>
-                {problem.message.replace(/\.$/, "").replace(/^https?:\/\//, "")}
-                <time dateTime={new Date(problem.since).toISOString()}>
-                    {duration(now - problem.since)}
-                </time>
-            </h3>
-            <p>
-                {problem.effect} {problem.hint}
-            </p>
-            {kindOf(problem) === "origin-failing" && failing !== null ? (
-                <Link href={linkTo("/explain", explainQuery(failing))}>Explain a failing URL</Link>
-            ) : null}
-            <LimitButton problem={problem} onChosen={onChosen} />
-        </article>
-    ));
+    if (found.shown.length > 0) return null;
+    return (
+        <p className="calm">
+            <StatusSign tone="good" />
+            <span>
+                {found.isComplete && found.hiddenCount === 0
+                    ? "Nothing needs your attention."
+                    : "No node reports a problem."}
+                {lastEndedAt === null
+                    ? null
+                    : ` The last problem ended at ${timeBefore(lastEndedAt, now)}.`}
+            </span>
+        </p>
+    );
 }
 
 /**
  * Shows the problems as a section of their own, or nothing if there are none. A failed certificate
- * order is left out if the page already explains it for one of the given `sites`.
+ * order is left out if the page already explains it for one of the given `sites`. The page of one
+ * site also leaves out the failures of other sites' origins.
  */
 export function CurrentProblems({
     found,
@@ -86,9 +125,16 @@ export function CurrentProblems({
     const isExplained = sites.some(
         ({ hosts }) => withoutCertificate(hosts)?.missing_certificate?.order_failed,
     );
-    const problems = useService().problems.filter(
-        (problem) => kindOf(problem) !== "certificate-order-failed" || !isExplained,
-    );
+    const isOneSite = Boolean(useLocation().query.get("site"));
+    const isElsewhere = (problem: Problem) =>
+        isOneSite &&
+        kindOf(problem) === "origin-failing" &&
+        sites.every((site) => site.hosts.length > 0 && !usesOrigin(site, problem.subject));
+    const problems = useService()
+        .problems.filter(
+            (problem) => kindOf(problem) !== "certificate-order-failed" || !isExplained,
+        )
+        .filter((problem) => !isElsewhere(problem));
     const [change, setChange] = useState<Change | null>(null);
     return (
         <>
@@ -97,7 +143,7 @@ export function CurrentProblems({
                     <h2 className="visually-hidden">Problems</h2>
                     <Problems
                         problems={problems}
-                        failing={null}
+                        top={null}
                         found={found}
                         lastEndedAt={null}
                         onChosen={setChange}

@@ -9,6 +9,7 @@ import { OUTCOME_NAMES, OUTCOMES } from "../domain/traffic";
 import type { Point } from "../domain/trafficSeries";
 import { useDashboard, useLocation, useView } from "../store/hooks";
 import { pushQuery } from "../store/location";
+import { visit } from "../store/timeInUrl";
 import { LONGER_RANGES, type Series } from "../store/traffic";
 import { ChartFlags } from "./ChartFlags";
 import { useSize } from "./useSize";
@@ -102,7 +103,7 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
         setCursor(nearest(at, series));
     };
     const onKey = (event: KeyboardEvent) => {
-        if (event.key === "Enter" && point !== undefined) void dashboard.goTo(point.t);
+        if (event.key === "Enter" && point !== undefined) visit(dashboard, point.t);
         const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
         if (by === undefined) return;
         event.preventDefault();
@@ -119,7 +120,7 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
             onClick={(event) => {
                 const at = event.clientX - event.currentTarget.getBoundingClientRect().left;
                 const flag = flagged.find(({ t }) => Math.abs(x(t) - at) < FLAG_REACH);
-                void dashboard.goTo(flag?.shownAt ?? x.invert(at));
+                visit(dashboard, flag?.shownAt ?? x.invert(at));
             }}
             onPointerMove={onMove}
             onPointerLeave={() => setCursor(null)}

@@ -1,7 +1,7 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
 import { bytes } from "../domain/format";
-import { type Site, savedTotal } from "../domain/siteTraffic";
+import type { Site } from "../domain/siteTraffic";
 import { ChangeDialog } from "./ChangeDialog";
 import { FindingActions } from "./Findings";
 
@@ -22,7 +22,7 @@ export function SavedBytes({ site, period }: { site: Site; period: string }) {
                     title={`The bytes that visitors did not have to download in the last ${period}`}
                 >
                     <dt>Bytes saved</dt>
-                    <dd className="total">{bytes(savedTotal(site))}</dd>
+                    <dd className="total">{bytes(site.body_savings.total)}</dd>
                 </div>
                 {PARTS.map(([part, title]) => (
                     <div key={part}>

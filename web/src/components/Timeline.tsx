@@ -107,7 +107,7 @@ function Controls({ view }: { view: View }) {
             <button
                 type="button"
                 className="square"
-                onClick={() => dashboard.jump(-1)}
+                onClick={() => void dashboard.jump(-1)}
                 aria-label="Previous important event"
                 title="Previous important event ({)"
             >
@@ -129,7 +129,7 @@ function Controls({ view }: { view: View }) {
             <button
                 type="button"
                 className="square"
-                onClick={() => dashboard.jump(1)}
+                onClick={() => void dashboard.jump(1)}
                 aria-label="Next important event"
                 title="Next important event (})"
             >

@@ -113,6 +113,16 @@ export function clock(t: number): string {
     return new Date(t).toLocaleTimeString("en-GB", { hour12: false });
 }
 
+/** Formats a time of day, adding the date unless `other` is on the same day. */
+export function clockOn(t: number, other: number): string {
+    const isSameDay = new Date(t).toDateString() === new Date(other).toDateString();
+    return isSameDay ? clock(t) : `${clock(t)} on ${dayAndMonth(t)}`;
+}
+
+function dayAndMonth(t: number): string {
+    return new Date(t).toLocaleDateString("en-GB", { day: "numeric", month: "short" });
+}
+
 /** Formats a timestamp as hours and minutes. */
 export function timeOfDay(t: number): string {
     return clock(t).slice(0, 5);
@@ -123,8 +133,7 @@ export function timeOfDay(t: number): string {
  * `now`.
  */
 export function timeBefore(t: number, now: number): string {
-    const day = new Date(t).toLocaleDateString("en-GB", { day: "numeric", month: "short" });
-    return now - t < 12 * 3_600_000 ? timeOfDay(t) : `${timeOfDay(t)}, ${day}`;
+    return now - t < 12 * 3_600_000 ? timeOfDay(t) : `${timeOfDay(t)}, ${dayAndMonth(t)}`;
 }
 
 export function exactTime(t: number): string {
@@ -133,4 +142,8 @@ export function exactTime(t: number): string {
 
 export function nodeName(id: number): string {
     return `n${id}`;
+}
+
+export function nodeNames(ids: readonly number[]): string {
+    return ids.map(nodeName).join(", ");
 }

@@ -1,4 +1,4 @@
-import { counted, NO_DATA, percent, perSecond, timeOfDay } from "./format";
+import { counted, NO_DATA, percent, perSecond, timeBefore } from "./format";
 import { kindOf, type Problem } from "./problems";
 import { shortOrigin } from "./routes";
 import { type Share, shareCounts, sharePercent } from "./siteTraffic";
@@ -35,7 +35,7 @@ export function headline(
     const worst = problems[0];
     if (worst !== undefined) {
         const tone = worst.severity === "error" ? "bad" : "warn";
-        return { tone, main, rest: sentence(worst) };
+        return { tone, main, rest: sentence(worst, traffic.t) };
     }
     // A quiet site has many minutes without a request, which are no reason to doubt its setup.
     const mayHaveVisitors = day === "loading" || (day !== null && day.total > 0);
@@ -47,9 +47,14 @@ export function headline(
         };
     }
     if (!minute.isKnown) return { tone: "unknown", main, rest: "" };
-    const rest =
-        traffic.origins.length === 0 ? "No origins are configured." : "All origins are up.";
-    return { tone: "good", main, rest };
+    return { tone: "good", main, rest: originsSentence(traffic) };
+}
+
+function originsSentence({ origins }: Traffic): string {
+    if (origins.length === 0) return "No origins are configured.";
+    return origins.every(({ isContacted }) => isContacted)
+        ? "All origins are up."
+        : "No origin is known to be failing.";
 }
 
 function lead(day: Share | "loading"): string {
@@ -82,8 +87,9 @@ function wholePercent(by: Outcomes): string {
     return percent(share === null ? null : Math.floor(share * 100) / 100, 0);
 }
 
-function sentence(problem: Problem): string {
+function sentence(problem: Problem, now: number): string {
     const { subject, since, count: failed, message } = problem;
     if (kindOf(problem) !== "origin-failing") return message;
-    return `Origin ${shortOrigin(subject)} failing since ${timeOfDay(since)}, ${counted(failed, "failed fetch", "failed fetches")}.`;
+    const fetches = failed === null ? "" : `, ${counted(failed, "failed fetch", "failed fetches")}`;
+    return `Origin ${shortOrigin(subject)} failing since ${timeBefore(since, now)}${fetches}.`;
 }

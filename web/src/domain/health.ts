@@ -1,4 +1,4 @@
-import { duration, nodeName } from "./format";
+import { duration, nodeName, nodeNames } from "./format";
 import type { ClusterState, NodeState } from "./state";
 
 export type HealthLevel = "good" | "warn" | "bad" | "unknown";
@@ -13,11 +13,16 @@ export function health(state: ClusterState, now: number): Health {
     const voters = state.nodes.filter((node) => node.kind !== "learner");
     const down = state.nodes.filter((node) => node.up === false);
     if (state.nodes.length === 0) return { level: "unknown", summary: "Waiting for data" };
+    const unknown = state.nodes.filter((node) => node.up === null).map(({ id }) => id);
+    if (unknown.length === state.nodes.length) return { level: "unknown", summary: "No data" };
     if (state.nodes.length === 1 && down.length === 0) {
         return { level: "good", summary: "Single node" };
     }
     if (state.leader === 0) return { level: "bad", summary: noLeader(state, now) };
     if (down.length > 0) return degraded(voters, down, now);
+    if (unknown.length > 0) {
+        return { level: "unknown", summary: `Unknown: no report from ${nodeNames(unknown)}` };
+    }
     const all = state.nodes.length;
     const leader = nodeName(state.leader);
     return {

@@ -17,9 +17,11 @@ export interface History {
     /** The counter names as they appear in /metrics.json, such as `outcomes.hit`. */
     columns: readonly string[];
     nodes: readonly NodeHistory[];
+    /** The nodes that were asked to fill a gap and did not respond. */
+    missing: readonly number[];
 }
 
-export const NO_HISTORY: History = { stepMs: 0, columns: [], nodes: [] };
+export const NO_HISTORY: History = { stepMs: 0, columns: [], nodes: [], missing: [] };
 
 export function readHistory(value: unknown): History {
     if (!isObject(value)) return NO_HISTORY;
@@ -43,7 +45,8 @@ export function readHistory(value: unknown): History {
                     .map((each) => [String(each.origin), intervals(each.points)] as const),
             ),
         }));
-    return { stepMs, columns: arrayOf(value.columns).map(String), nodes };
+    const missing = arrayOf(value.missing_nodes).map(Number);
+    return { stepMs, columns: arrayOf(value.columns).map(String), nodes, missing };
 }
 
 function arrayOf(value: unknown): readonly unknown[] {

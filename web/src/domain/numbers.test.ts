@@ -2,69 +2,15 @@ import { expect, test } from "vitest";
 import { event } from "../testing/events";
 import { ago, bytes, duration, NO_DATA, percent, rate, waitingTime } from "./format";
 import { counters } from "./metrics";
-import {
-    accountOf,
-    allowancesOf,
-    CHARTED,
-    forecastBins,
-    gainsPerMinute,
-    mostPrefetched,
-    savedShares,
-} from "./prediction";
+import { CHARTED, gainsPerMinute, mostPrefetched, savedShares } from "./prediction";
 
-test("the rows of the account add up to what the origins received", () => {
-    const predict = {
-        received: 100,
-        received_for_visitors: 70,
-        received_for_polls: 2,
-        spent: { refresh: 20, stale: 4 },
-        waits_avoided: { refresh: 10, stale: 5 },
-    };
-    const account = accountOf([{ predict }, null, { predict }]);
-    expect(account).toMatchObject({ waits: 30, spent: 48, received: 200 });
-    expect(
-        account?.rows
-            .filter(({ requests }) => requests > 0)
-            .map(({ name, waits, requests }) => [name, waits, requests]),
-    ).toEqual([
-        ["Refresh", 20, 40],
-        ["Stale", 10, 8],
-        ["Visitors", null, 140],
-        ["Polls", null, 4],
-        ["Other", null, 8],
-    ]);
+test("the gains of all mechanisms are charted per minute", () => {
+    const predict = { spent: { refresh: 20, stale: 4 }, waits_avoided: { refresh: 10, stale: 5 } };
     expect(gainsPerMinute(counters({ predict }, CHARTED))).toEqual([15 * 60, 24 * 60]);
-    expect(accountOf([null])).toBeNull();
-});
-
-test("forecasts of several nodes are weighted by their number", () => {
-    const node = (checked: number, expected: number, visited: number) => ({
-        predict: {
-            forecasts_checked: { "0-20": 0, "20-40": checked },
-            forecasts_expected: { "20-40": expected },
-            forecasts_visited: { "20-40": visited },
-        },
-    });
-    expect(forecastBins([node(10, 3, 10), node(90, 22, 20)])).toEqual([
-        { range: "0-20", checked: 0, forecast: null, visited: null },
-        { range: "20-40", checked: 100, forecast: 0.25, visited: 0.3 },
-    ]);
 });
 
 test("a waiting time may be short or negative", () => {
     expect([0, 0.44, -2, 75].map(waitingTime)).toEqual(["0 s", "0.4 s", "-2.0 s", "1 min 15 s"]);
-});
-
-test("the allowance of an origin is used by all nodes together", () => {
-    const node = (origin: string, seconds: number) => ({
-        predict: { allowed_seconds: 1200, spent_seconds: { [origin]: seconds } },
-    });
-    expect(
-        allowancesOf([node("a.example", 0), null, node("b.example", 7), node("b.example", 3)]),
-    ).toEqual([
-        { origin: "b.example", spentSeconds: 10, allowedSeconds: 3600 },
-        { origin: "a.example", spentSeconds: 0, allowedSeconds: 3600 },
-    ]);
 });
 
 test("prefetched objects are weighted by sampling", () => {

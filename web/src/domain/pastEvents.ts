@@ -1,6 +1,6 @@
-import type { WireEvent } from "../api/wire";
+import { isObject, type WireEvent } from "../api/wire";
 import type { Metrics, NodeView } from "../api/wire.gen";
-import { type Entry, isOpenAt } from "./happenings";
+import type { Entry } from "./happenings";
 import type { History, NodeHistory } from "./history";
 import { type ClusterState, EMPTY_SLAB, nodeOf, unknownNode } from "./state";
 import type { Interval } from "./trafficSeries";
@@ -10,24 +10,74 @@ export const BEFORE_MS = 300_000;
 export const AFTER_MS = 120_000;
 const TICK_MS = 2_000;
 
+/** The counts of a problem at one time. */
+interface Counts {
+    t: number;
+    count: number;
+    errors: number;
+    stale: number;
+}
+
+/** A problem that one node had. */
+interface Incident {
+    id: string;
+    node: number;
+    severity: string;
+    message: string;
+    hint: string;
+    since: number;
+    until: number;
+    /** The counts over time. They grow evenly between these points, and are unknown beyond them. */
+    course: readonly Counts[];
+}
+
+/** The time before a start of the node serving the dashboard. */
+export interface Downtime {
+    since: number;
+    until: number;
+    cause: "new" | "stopped" | "killed";
+}
+
+/** The response to GET /admin/past. */
+interface Archived {
+    incidents: readonly Incident[];
+    downtimes: readonly Downtime[];
+}
+
 /**
  * The data needed to reconstruct a past period. Addresses and routes are taken from the current
  * cluster state, because the history does not record them.
  */
-export interface Past {
+export interface Past extends Archived {
     history: History;
-    /** The archived incidents and leader elections, newest first. */
-    entries: readonly Entry[];
+    /** The archived leader elections, newest first. */
+    elections: readonly Entry[];
     present: ClusterState;
+    /** Why the period could not be loaded, or null if it was loaded. */
+    failure: string | null;
+}
+
+export function readArchived(value: unknown): Archived {
+    const { incidents, downtimes } = isObject(value) ? value : {};
+    return {
+        incidents: Array.isArray(incidents) ? incidents : [],
+        downtimes: Array.isArray(downtimes) ? downtimes : [],
+    };
+}
+
+/** Returns whether any node's traffic is known for time `t`. */
+export function isRecorded({ history }: Past, t: number): boolean {
+    return history.nodes.some((node) => hasCounts(node, t));
 }
 
 /**
- * Returns whether the node serving the dashboard has history for time `t`, meaning that it was
- * running then.
+ * How long a node's counts stay valid. A peer that nobody watches reports only every ten seconds,
+ * so the history of the last seconds may lack it.
  */
-export function isRecorded({ history, present }: Past, t: number): boolean {
-    const own = history.nodes.find(({ node }) => node === present.self);
-    return own?.counts.some(({ from, to }) => from <= t && t <= to) ?? false;
+const REPORT_MS = 11_000;
+
+function hasCounts({ counts }: NodeHistory, t: number, graceMs = 0): boolean {
+    return counts.some(({ from, to }) => from <= t && t <= to + graceMs);
 }
 
 /**
@@ -41,11 +91,11 @@ export function pastEvents(past: Past, moment: number): WireEvent[] {
     for (let t = moment - BEFORE_MS; t <= end; t += TICK_MS) {
         const head = () => ({ seq: events.length + 1, t, node: present.self });
         const { leader, term } = leaderAt(past, t);
-        const views = past.history.nodes.flatMap((node) => viewAt(past, node, t) ?? []);
-        const nodes = views.map((view): NodeView => {
+        const nodes = membersAt(past, t).map((id): NodeView => {
+            const view = viewAt(past, id, t);
             const role =
                 view.id === leader ? "leader" : view.kind === "learner" ? "learner" : "follower";
-            return { ...view, role, leader, term };
+            return { ...view, role: view.up === null ? "unknown" : role, leader, term };
         });
         const { version, since } = present;
         const origins = [...present.origins];
@@ -59,45 +109,58 @@ export function pastEvents(past: Past, moment: number): WireEvent[] {
 }
 
 function leaderAt(past: Past, t: number): { leader: number; term: number } {
-    const elections = past.entries.filter(({ kind }) => kind === "leader");
-    const last = elections.find(({ since }) => since <= t);
+    const last = past.elections.find(({ since }) => since <= t);
     // If no election is archived, assume that the leader has not changed, because the archive keeps
     // elections for only 90 days.
-    const known = elections.length === 0 ? past.present : { leader: 0, term: 0 };
-    const isLost = problemsAt(past, t).some(({ id }) => id === "no-leader");
+    const known = past.elections.length === 0 ? past.present : { leader: 0, term: 0 };
+    const isLost = observedAt(past, t).some(({ id }) => id === "no-leader");
     return {
         leader: isLost ? 0 : (last?.nodes[0] ?? known.leader),
         term: last === undefined ? known.term : Number(last.id.split(":")[1]),
     };
 }
 
-/**
- * Returns the incidents that were open at time `t`. Unreachable nodes and loss of the leader are
- * included only if the node serving the dashboard observed them.
- */
-function problemsAt({ entries, present }: Past, t: number): Entry[] {
-    const isOfCluster = ({ id }: Entry) => /^(node-down|no-leader)/.test(id);
-    return entries.filter(
-        (each) => isOpenAt(each, t) && (!isOfCluster(each) || each.nodes.includes(present.self)),
-    );
+function openAt({ incidents }: Past, t: number): Incident[] {
+    return incidents.filter(({ since, until }) => since <= t && t < until);
 }
 
-/** Reconstructs a node's state at time `t`, or returns null if the node was not a member then. */
-function viewAt(past: Past, node: NodeHistory, t: number): NodeView | null {
-    const problems = problemsAt(past, t);
-    const isDown = problems.some(({ id }) => id === `node-down:n${node.node}`);
-    if (!isDown && node.counts.length === 0) return null;
-    const { id, raft, edge, zone, kind } =
-        nodeOf(past.present, node.node) ?? unknownNode(node.node);
+/**
+ * Returns the problems that decide which nodes count as down at time `t`. As in the live view, they
+ * are those of the node serving the dashboard, unless that node was down itself.
+ */
+function observedAt(past: Past, t: number): Incident[] {
+    const { self } = past.present;
+    const open = openAt(past, t);
+    const own = open.filter(({ node }) => node === self);
+    const wasCutOff = own.some(({ id }) => /^(node-down|no-leader)/.test(id));
+    const wasDown = !wasCutOff && open.some(({ id }) => id === `node-down:n${self}`);
+    return wasDown ? open.filter(({ node }) => node !== self) : own;
+}
+
+/** Returns the nodes that have a history in the loaded period, or that were down at time `t`. */
+function membersAt(past: Past, t: number): number[] {
+    const recorded = past.history.nodes.filter(({ counts }) => counts.length > 0);
+    const down = observedAt(past, t).flatMap(({ id }) => /^node-down:n(\d+)$/.exec(id)?.[1] ?? []);
+    return [...new Set([...recorded.map(({ node }) => node), ...down.map(Number)])];
+}
+
+/** Reconstructs a node's state at time `t`. */
+function viewAt(past: Past, node: number, t: number): NodeView {
+    const isDown = observedAt(past, t).some(({ id }) => id === `node-down:n${node}`);
+    const history = past.history.nodes.find((each) => each.node === node);
+    const isKnown =
+        history !== undefined && isRecorded(past, t) && hasCounts(history, t, REPORT_MS);
+    const { id, raft, edge, zone, kind } = nodeOf(past.present, node) ?? unknownNode(node);
     return {
-        ...{ id, raft, edge, zone, kind, up: !isDown, version: "", role: "unknown" },
+        ...{ id, raft, edge, zone, kind, version: "", role: "unknown" },
         ...{ term: 0, leader: 0, commit: 0, applied: 0, misses: [], action: "" },
+        up: isDown ? false : isKnown ? true : null,
         slab: { ...EMPTY_SLAB, occ: [], cls: [] },
-        stats: isDown || !isRecorded(past, t) ? null : statsAt(past, node, problems, t),
+        stats: isKnown && !isDown ? statsAt(past, history, t) : null,
     };
 }
 
-function statsAt(past: Past, node: NodeHistory, problems: readonly Entry[], t: number): Metrics {
+function statsAt(past: Past, node: NodeHistory, t: number): Metrics {
     const sections: Record<string, Record<string, number>> = {};
     const counts = sumsUntil(node.counts, t);
     past.history.columns.forEach((column, i) => {
@@ -105,25 +168,34 @@ function statsAt(past: Past, node: NodeHistory, problems: readonly Entry[], t: n
         if (name !== undefined)
             sections[section] = { ...sections[section], [name]: counts[i] ?? 0 };
     });
+    const problems = openAt(past, t).filter((each) => each.node === node.node);
     const origins = [...node.origins].map(([origin, intervals]) => {
         const [requests = 0, errors = 0] = sumsUntil(intervals, t);
         const failure = problems.find(({ id }) => id === `origin-failing:${origin}`);
         const routes = past.present.origins.filter((route) => route.origins.includes(origin));
-        const health = failure === undefined ? "ok" : "failing";
+        const health = failure !== undefined ? "failing" : requests > 0 ? "ok" : "unknown";
         const patterns = routes.map(({ pattern }) => pattern);
         return { origin, routes: patterns, requests, errors, health, since: failure?.since };
     });
-    // Attach the problems to only one node, because their counts are already totals for the
-    // cluster.
-    const own = node.node === past.present.self ? problems : [];
     return {
         ...sections,
         origins: origins.filter(({ routes, requests }) => routes.length > 0 || requests > 0),
-        problems: own.map(({ id, severity, since, count, text, note }) => {
+        problems: problems.map(({ id, severity, since, message, hint, course }) => {
             const subject = id.replace(/^[^:]*:?/, "");
-            return { id, severity, subject, since, count, message: text, hint: note };
+            return { id, severity, subject, since, message, hint, ...countsAt(course, t) };
         }),
     };
+}
+
+/** Returns the counts that a problem had at time `t`, or nothing if they are unknown. */
+function countsAt(course: readonly Counts[], t: number): Partial<Counts> {
+    const before = course.findLast((point) => point.t <= t);
+    const after = course.find((point) => point.t >= t);
+    if (before === undefined || after === undefined) return {};
+    const share = after === before ? 0 : (t - before.t) / (after.t - before.t);
+    const at = (name: keyof Counts) =>
+        Math.floor(before[name] + (after[name] - before[name]) * share);
+    return { count: at("count"), errors: at("errors"), stale: at("stale") };
 }
 
 /**

@@ -1,28 +1,42 @@
-import { isObject, type WireEvent } from "../api/wire";
-import type { Metrics } from "../api/wire.gen";
+import type { WireEvent } from "../api/wire";
 import { bytes } from "./format";
-import { ratio, total } from "./metrics";
+import { ratio } from "./metrics";
 
-/** The time that refreshes have taken from an origin during the last day, and its limit. */
-export interface Allowance {
-    origin: string;
-    spentSeconds: number;
-    allowedSeconds: number;
+/** The waits that a mechanism has avoided, and its origin requests. */
+interface Gain {
+    waits_avoided: number;
+    origin_requests: number;
 }
 
-/** Adds up the nodes' shares of each origin's allowance, starting with the most used one. */
-export function allowancesOf(all: readonly (Metrics | null)[]): Allowance[] {
-    const allowedSeconds = total(all, "predict.allowed_seconds") ?? 0;
-    const tables = all
-        .map((each) => (isObject(each?.predict) ? each.predict.spent_seconds : null))
-        .filter(isObject);
-    return [...new Set(tables.flatMap((table) => Object.keys(table)))]
-        .map((origin) => ({
-            origin,
-            spentSeconds: tables.reduce((sum, table) => sum + Number(table[origin] ?? 0), 0),
-            allowedSeconds,
-        }))
-        .sort((a, b) => b.spentSeconds - a.spentSeconds);
+/** The forecasts in one range of chances. The shares are null if none has been checked. */
+interface Checked {
+    checked: number;
+    expected_share: number | null;
+    visited_share: number | null;
+}
+
+/** The sums over the nodes, since each of them started. */
+export interface Totals {
+    mechanisms: Readonly<Record<string, Gain>>;
+    all: Gain;
+    forecasts: Readonly<Record<string, Checked>>;
+    pages: number;
+    warm_pages: number;
+    received: number;
+    received_for_visitors: number;
+    received_for_polls: number;
+    received_for_others: number;
+    copied_bytes: number;
+}
+
+/** The response to GET /admin/prediction. */
+export interface PredictionReport {
+    total: Totals;
+    /** The time that refreshes may take from each origin in a day, and what they have taken. */
+    allowed_seconds: number;
+    spent_seconds: Readonly<Record<string, number>>;
+    nodes: readonly { node: string; prefetching: boolean; model: string; model_problem: string }[];
+    missing_nodes: readonly number[];
 }
 
 export interface Prefetched {
@@ -57,62 +71,45 @@ const MECHANISMS = [
     ["read_ahead", "Read-ahead", "Fetches the next URLs of a numbered sequence."],
 ] as const;
 
-/** The avoided waits and the origin requests since the nodes started. */
-export interface Account {
-    rows: { name: string; meaning: string; waits: number | null; requests: number }[];
-    waits: number;
-    /** The origin requests of all mechanisms. */
-    spent: number;
-    /** All requests that the origins received, which is the sum of the rows. */
-    received: number;
+/** A row of the table that accounts for every request that the origins received. */
+export interface AccountRow {
+    name: string;
+    meaning: string;
+    waits: number | null;
+    requests: number;
 }
 
-/** Adds up the nodes' counts by mechanism, or returns null if no node reports them. */
-export function accountOf(all: readonly (Metrics | null)[]): Account | null {
-    const received = total(all, "predict.received");
-    if (received === null) return null;
-    const sum = (name: string) => total(all, `predict.${name}`) ?? 0;
-    const rows = MECHANISMS.map(([id, name, meaning]) => ({
-        name,
-        meaning:
-            id === "zones" && sum("copied_bytes") > 0
-                ? `${meaning} It has copied ${bytes(sum("copied_bytes"))}.`
-                : meaning,
-        waits: sum(`waits_avoided.${id}`),
-        requests: sum(`spent.${id}`),
-    }));
-    const spent = rows.reduce((before, row) => before + row.requests, 0);
-    const visitors = sum("received_for_visitors");
-    const polls = sum("received_for_polls");
-    return {
-        rows: [
-            ...rows,
-            {
-                name: "Visitors",
-                meaning: "Misses and requests that cannot be cached.",
-                waits: null,
-                requests: visitors,
-            },
-            {
-                name: "Polls",
-                meaning: "Requests that look for scheduled posts, deployments and other changes.",
-                waits: null,
-                requests: polls,
-            },
-            {
-                name: "Other",
-                meaning: "Health checks, other checks and manual prefetches.",
-                waits: null,
-                requests: received - visitors - polls - spent,
-            },
-        ],
-        waits: rows.reduce((before, row) => before + row.waits, 0),
-        spent,
-        received,
-    };
+export function accountRows(total: Totals): AccountRow[] {
+    const copied = total.copied_bytes > 0 ? ` It has copied ${bytes(total.copied_bytes)}.` : "";
+    return [
+        ...MECHANISMS.map(([id, name, meaning]) => ({
+            name,
+            meaning: id === "zones" ? meaning + copied : meaning,
+            waits: total.mechanisms[id]?.waits_avoided ?? 0,
+            requests: total.mechanisms[id]?.origin_requests ?? 0,
+        })),
+        {
+            name: "Visitors",
+            meaning: "Misses and requests that cannot be cached.",
+            waits: null,
+            requests: total.received_for_visitors,
+        },
+        {
+            name: "Polls",
+            meaning: "Requests that look for scheduled posts, deployments and other changes.",
+            waits: null,
+            requests: total.received_for_polls,
+        },
+        {
+            name: "Other",
+            meaning: "Health checks, other checks and manual prefetches.",
+            waits: null,
+            requests: total.received_for_others,
+        },
+    ];
 }
 
-/** The forecasts in one range of chances. The shares are null if none has been checked. */
+/** The bars of one range of chances. */
 export interface ForecastBin {
     range: string;
     checked: number;
@@ -120,22 +117,13 @@ export interface ForecastBin {
     visited: number | null;
 }
 
-/** Returns the checked forecasts of all nodes, from the lowest chances to the highest. */
-export function forecastBins(all: readonly (Metrics | null)[]): ForecastBin[] {
-    const ranges = all
-        .map((each) => (isObject(each?.predict) ? each.predict.forecasts_checked : null))
-        .filter(isObject)
-        .flatMap((table) => Object.keys(table));
-    return [...new Set(ranges)].map((range) => {
-        const sum = (name: string) => total(all, `predict.forecasts_${name}.${range}`) ?? 0;
-        const checked = sum("checked");
-        return {
-            range,
-            checked,
-            forecast: ratio(sum("expected"), checked),
-            visited: ratio(sum("visited"), checked),
-        };
-    });
+export function forecastBins({ forecasts }: Totals): ForecastBin[] {
+    return Object.entries(forecasts).map(([range, each]) => ({
+        range,
+        checked: each.checked,
+        forecast: each.expected_share,
+        visited: each.visited_share,
+    }));
 }
 
 /** The counters that the page charts over time. The functions below take their rates. */

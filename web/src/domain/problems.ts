@@ -1,10 +1,9 @@
-import { isObject, type WireEvent } from "../api/wire";
-import type { Metrics } from "../api/wire.gen";
-import { counted } from "./format";
+import { isObject } from "../api/wire";
+import { counted, nodeName } from "./format";
 import { metric } from "./metrics";
-import { samplesIn } from "./samples";
-import type { ClusterState } from "./state";
-import { growth, OUTCOMES, outcomeCounts } from "./traffic";
+import { shortOrigin } from "./routes";
+import type { Site, SiteTraffic } from "./siteTraffic";
+import { type ClusterState, type NodeState, reporting } from "./state";
 
 /** A condition that a node reports as needing attention (`problems` in /metrics.json). */
 export interface Problem {
@@ -17,7 +16,13 @@ export interface Problem {
     subject: string;
     /** When the problem started, in milliseconds since the epoch. */
     since: number;
-    count: number;
+    /** The occurrences since then, or null if they are unknown. */
+    count: number | null;
+    /** The errors and stale pages that visitors have got because of it, as far as they are known. */
+    errors: number;
+    stale: number;
+    /** The nodes that report this message. */
+    nodes: readonly number[];
     message: string;
     hint: string;
     /** The setting that the hint suggests for the subject's site, if any. */
@@ -36,21 +41,31 @@ export function kindOf({ id }: Problem): string {
 
 /**
  * Returns a key that is the same for duplicates of a problem. Each node finds personalized pages on
- * its own, so those problems are duplicates only if their messages match too.
+ * its own, so those problems are duplicates only if their messages match too. The same holds for
+ * the problems in which a node names itself.
  */
 export function keyOf(problem: Problem): string {
     const { id, message } = problem;
-    return kindOf(problem) === "page-personalized" ? `${id} ${message}` : id;
+    const isOwn = kindOf(problem) === "page-personalized" || namesReporter(problem);
+    return isOwn ? `${id} ${message}` : id;
 }
 
-function problemsOf(metrics: Metrics | null): Problem[] {
+/** Returns whether a problem's message begins with the name of the node that reports it. */
+export function namesReporter({ message, nodes }: Problem): boolean {
+    return nodes.some((id) => /^n\d+/.exec(message)?.[0] === nodeName(id));
+}
+
+function problemsOf({ id, metrics }: NodeState): Problem[] {
     const rows = Array.isArray(metrics?.problems) ? metrics.problems.filter(isObject) : [];
     return rows.map((row) => ({
         id: String(row.id),
         severity: row.severity === "error" ? "error" : "warning",
         subject: String(row.subject ?? ""),
         since: metric(row, "since") ?? 0,
-        count: metric(row, "count") ?? 0,
+        count: metric(row, "count"),
+        errors: metric(row, "errors") ?? 0,
+        stale: metric(row, "stale") ?? 0,
+        nodes: [id],
         message: String(row.message ?? ""),
         hint: String(row.hint ?? ""),
         setting: String(row.setting ?? ""),
@@ -63,12 +78,9 @@ function problemsOf(metrics: Metrics | null): Problem[] {
  */
 export function problemsAt(state: ClusterState): readonly Problem[] {
     const all = new Map<string, Problem>();
-    const up = state.nodes.filter((node) => node.up !== false);
-    for (const problem of up.flatMap((node) => problemsOf(node.metrics))) {
+    for (const problem of reporting(state).flatMap(problemsOf)) {
         const known = all.get(keyOf(problem));
-        const since = Math.min(problem.since, known?.since ?? problem.since);
-        const worst = known !== undefined && rank(known) < rank(problem) ? known : problem;
-        all.set(keyOf(problem), { ...worst, since, count: problem.count + (known?.count ?? 0) });
+        all.set(keyOf(problem), known === undefined ? problem : merged(known, problem));
     }
     const list = [...all.values()].sort((a, b) => rank(a) - rank(b) || a.since - b.since);
     // Omit the general problem about visitor errors if a failing origin already explains them.
@@ -76,43 +88,46 @@ export function problemsAt(state: ClusterState): readonly Problem[] {
     return list.filter((each) => !hasReason || kindOf(each) !== "visitor-errors");
 }
 
+function merged(one: Problem, other: Problem): Problem {
+    const worst = rank(one) < rank(other) ? one : other;
+    return {
+        ...worst,
+        since: Math.min(one.since, other.since),
+        count: one.count === null || other.count === null ? null : one.count + other.count,
+        errors: one.errors + other.errors,
+        stale: one.stale + other.stale,
+        nodes: [one, other].flatMap((each) => (each.message === worst.message ? each.nodes : [])),
+    };
+}
+
 function rank(problem: Problem): number {
     const place = ORDER.indexOf(kindOf(problem));
     return (problem.severity === "error" ? 0 : 100) + (place < 0 ? ORDER.length : place);
 }
 
-/**
- * Describes how many errors and stale pages visitors have received since a problem started. Returns
- * an empty string if the problem does not affect visitors or started before the first loaded event.
- */
-export function effectOf(
-    problem: Problem,
-    events: readonly WireEvent[],
-    end: number,
-    first: number,
-): string {
-    const isNoticed = ["origin-failing", "visitor-errors"].includes(kindOf(problem));
-    if (!isNoticed || problem.since < first) return "";
-    const served = servedSince(events, end, problem.since);
-    const errors = served[OUTCOMES.indexOf("error")] ?? 0;
-    const stale = served[OUTCOMES.indexOf("stale")] ?? 0;
+/** Describes what visitors have got because of a problem, or returns "" if nothing is known. */
+export function effectOf({ count, errors, stale }: Problem): string {
+    if (count === null || errors + stale === 0) return "";
     return `Visitors got ${counted(errors, "error")} and ${counted(stale, "stale page")}.`;
 }
 
-/**
- * Returns the number of requests with each outcome since the given time, in the order of OUTCOMES.
- */
-function servedSince(events: readonly WireEvent[], end: number, since: number): number[] {
-    const samples = samplesIn(events, end, (events[end]?.t ?? since) - since);
-    const sums = OUTCOMES.map(() => 0);
-    for (const node of new Set(samples.map((sample) => sample.node))) {
-        const own = samples.filter((sample) => sample.node === node);
-        const [first, last] = [own[0], own[own.length - 1]].map((sample) =>
-            sample === undefined ? null : outcomeCounts(sample.metrics),
-        );
-        last?.forEach((served, i) => {
-            sums[i] = (sums[i] ?? 0) + growth(first?.[i] ?? 0, served);
-        });
-    }
-    return sums;
+export function usesOrigin({ hosts }: Site, origin: string): boolean {
+    return hosts.some((host) => host.origins.map(shortOrigin).includes(shortOrigin(origin)));
+}
+
+/** Returns a URL that fails on a site of the given origin, or null if none is known. */
+export function failingUrl({ paths, sites }: SiteTraffic, origin: string): string | null {
+    const isOwn = (url: string) => {
+        const site = siteOf(URL.parse(url)?.hostname ?? "", sites);
+        return site !== undefined && usesOrigin(site, origin);
+    };
+    const path = paths.find(({ name, errors }) => errors > 0 && isOwn(name));
+    return path?.name ?? null;
+}
+
+/** Returns the site that serves a host name, preferring an exact name to a wildcard. */
+function siteOf(name: string, sites: readonly Site[]): Site | undefined {
+    return [name, name.replace(/^[^.]*/, "*"), "*"]
+        .map((wanted) => sites.find(({ hosts }) => hosts.some(({ host }) => host === wanted)))
+        .find((site) => site !== undefined);
 }

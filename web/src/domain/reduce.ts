@@ -116,8 +116,8 @@ function fromView(view: NodeView, known: NodeState | undefined, t: number): Node
         zone: zoneOf(view),
         electionMs: electionMs(election_ms) ?? before.electionMs,
         downSince: view.up === false ? (before.downSince ?? t) : null,
-        metrics: stats ?? before.metrics,
-        metricsAt: stats === null ? before.metricsAt : t,
+        metrics: stats,
+        metricsAt: stats === null ? null : t,
     };
 }
 

@@ -3,10 +3,7 @@ import {
     cachedShare,
     certificateOf,
     describeSavings,
-    type Site,
-    savedTotal,
     shareCounts,
-    shareOf,
     sharePercent,
     shortNames,
     totalOf,
@@ -20,30 +17,11 @@ test("URLs keep their host only if the hosts differ", () => {
     expect(short("https://a.example/", "https://b.example/")).toEqual(["a.example/", "b.example/"]);
 });
 
-function siteWith(pages: Site["pages"], cached = 0, misses = 0): Site {
-    const body_savings = { compression: 1, deltas: 20, images: 300 };
-    const rest = { site: "a.example", body_savings, hosts: [], history: [] };
-    return { ...totalOf([]), ...rest, pages, cached, misses };
-}
-
-function described(...sites: Site[]): string {
-    return `${sharePercent(shareOf(sites))}, ${shareCounts(shareOf(sites))}`;
-}
-
-test("the share counts the page views of all sites, whatever their files do", () => {
-    const blog = siteWith({ requests: 90, views: 3, cached: 2 }, 900, 100);
-    const shop = siteWith({ requests: 1, views: 1, cached: 0 }, 0, 1);
-    const bucket = siteWith({ requests: 0, views: 0, cached: 0 }, 9, 1);
-    expect(described(blog)).toMatch(/^66\s%, 2 of 3 page views$/);
-    expect(described(blog, shop, bucket)).toMatch(/^50\s%, 2 of 4 page views$/);
-    expect(described(bucket)).toMatch(/^90\s%, 9 of 10 requests$/);
-});
-
-test("a site that only crawlers have visited has no share yet", () => {
-    expect(described(siteWith({ requests: 5, views: 0, cached: 0 }, 0, 5))).toBe(
-        "—, no page views",
-    );
-    expect(described()).toBe("—, no page views");
+test("a share is shown with its counts, or as a dash if nothing was counted", () => {
+    const some = { cached: 29, total: 100, noun: "page view", percent: 29 } as const;
+    const none = { cached: 0, total: 0, noun: "page view", percent: null } as const;
+    expect(`${sharePercent(some)}, ${shareCounts(some)}`).toMatch(/^29\s%, 29 of 100 page views$/);
+    expect(`${sharePercent(none)}, ${shareCounts(none)}`).toBe("—, no page views");
 });
 
 test("100 % means all requests, and an unknown time is left out", () => {
@@ -61,10 +39,6 @@ test("100 % means all requests, and an unknown time is left out", () => {
     expect(describeSavings(totalOf([site, { ...site, saved_ms: 60_000 }]), "hour")).toContain(
         "4.0 KiB and saved the origin 1,800 requests, or about 1 min of work.",
     );
-});
-
-test("the saved bytes are those of compression, deltas and images together", () => {
-    expect(savedTotal(siteWith({ requests: 0, views: 0, cached: 0 }))).toBe(321);
 });
 
 test("no savings are claimed if the cache added load", () => {

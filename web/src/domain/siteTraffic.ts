@@ -89,26 +89,13 @@ export interface Share {
     cached: number;
     total: number;
     noun: "page view" | "request";
-}
-
-/**
- * Returns the figure that the dashboard leads with, for the given sites together. Sites without
- * any pages, such as a bucket or an API, get the share of their requests instead of page views.
- */
-export function shareOf(sites: readonly Site[]): Share {
-    const sum = (field: (site: Site) => number) =>
-        sites.reduce((all, site) => all + field(site), 0);
-    const served = sum(({ cached, misses, errors }) => cached + misses + errors);
-    if (served > 0 && sum(({ pages }) => pages.requests) === 0) {
-        return { cached: sum(({ cached }) => cached), total: served, noun: "request" };
-    }
-    const total = sum(({ pages }) => pages.views);
-    return { cached: sum(({ pages }) => pages.cached), total, noun: "page view" };
+    /** The share as a whole percentage, or null if nothing was counted. */
+    percent: number | null;
 }
 
 /** Formats a share as a whole percentage, or as a dash if nothing was counted. */
-export function sharePercent({ cached, total }: Share): string {
-    return percent(cachedShare({ cached, requests: total }), 0);
+export function sharePercent(share: Share): string {
+    return percent(share.percent === null ? null : share.percent / 100, 0);
 }
 
 /** Describes the counts behind a share. */
@@ -118,20 +105,16 @@ export function shareCounts({ cached, total, noun }: Share): string {
 
 export interface Site extends Savings {
     site: string;
+    share: Share;
     pages: Pages;
     misses: number;
     /** The bytes that visitors did not have to download, by what saved them. */
-    body_savings: { compression: number; deltas: number; images: number };
+    body_savings: { compression: number; deltas: number; images: number; total: number };
     /** The offer to convert the site's images, if they are a large part of its bytes. */
     image_advice?: Finding | null;
     hosts: readonly Host[];
     /** The traffic in equal intervals, oldest first. Only the busiest sites have a history. */
     history: readonly SitePoint[];
-}
-
-/** Returns all the bytes that a site's visitors did not have to download. */
-export function savedTotal({ body_savings: { compression, deltas, images } }: Site): number {
-    return compression + deltas + images;
 }
 
 /** A site's traffic during one interval. The times are totals for all requests. */
@@ -156,6 +139,8 @@ export interface SiteTraffic extends Record<ListName, readonly TopEntry[]> {
     seconds: number;
     estimated: boolean;
     missing_nodes: readonly number[];
+    /** The share of all listed sites together. */
+    share: Share;
     sites: readonly Site[];
 }
 

@@ -161,6 +161,20 @@ export function nodeOf(state: ClusterState, id: number): NodeState | undefined {
     return state.nodes.find((node) => node.id === id);
 }
 
+/**
+ * Returns the nodes whose metrics count. The last report of a node that is down describes pages and
+ * problems that no visitor can get.
+ */
+export function reporting(state: ClusterState): NodeState[] {
+    return state.nodes.filter((node) => node.up !== false && node.metrics !== null);
+}
+
+/** Returns the IDs of the nodes that are down or have not reported yet. */
+export function silent(state: ClusterState): number[] {
+    const counted = reporting(state);
+    return state.nodes.filter((node) => !counted.includes(node)).map(({ id }) => id);
+}
+
 /** Groups nodes by zone and sorts the groups by zone name. */
 export function byZone<T extends { zone: string }>(nodes: readonly T[]): [string, T[]][] {
     const zones = [...new Set(nodes.map((node) => node.zone))].sort();

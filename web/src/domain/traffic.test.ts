@@ -44,7 +44,8 @@ describe("the headline", () => {
         ["zero", 53, 60, "page view", /^88\s% of page views came from the cache\. (?!Check)/],
         ["zero", 0, 0, "page view", /^No page views yet\. Check that/],
     ] as const)("of %s leads with %i of %i for the day", (name, cached, total, noun, text) => {
-        expect(headlineOf(name, { cached, total, noun })).toMatch(text);
+        const percent = total === 0 ? null : Math.floor((100 * cached) / total);
+        expect(headlineOf(name, { cached, total, noun, percent })).toMatch(text);
     });
 
     test("shows no other figure while that of the day is loading", () => {
@@ -144,11 +145,8 @@ test("problems are those that the nodes report, with what visitors got", () => {
     ]);
     const [origin, node] = problems;
     if (origin === undefined || node === undefined) throw new Error("no problems");
-    expect(effectOf(origin, outage, END, 0)).toMatch(
-        /^Visitors got 2\d\d errors and 1,\d\d\d stale pages\.$/,
-    );
-    expect(effectOf(origin, outage, END, origin.since + 1)).toBe("");
-    expect(effectOf(node, outage, END, 0)).toBe("");
+    expect(effectOf(origin)).toMatch(/^Visitors got [\d,]+ errors and 0 stale pages\.$/);
+    expect(effectOf(node)).toBe("");
     expect(problemsAt(EMPTY_STATE)).toEqual([]);
 });
 
@@ -161,6 +159,17 @@ test("one node's personalized page does not hide another node's", () => {
     }));
     const messages = problemsAt({ ...OUTAGE, nodes }).map(({ message }) => message);
     expect(messages).toEqual(["/cart differs.", "/account differs."]);
+});
+
+test("a node's problem with itself keeps its name, and a dead node's problems are left out", () => {
+    const nodes = OUTAGE.nodes.map((node) => ({
+        ...node,
+        metrics: { problems: [{ id: "lease-lost", message: `n${node.id} has lost its lease.` }] },
+    }));
+    expect(problemsAt({ ...OUTAGE, nodes }).map(({ message }) => message)).toEqual([
+        "n1 has lost its lease.",
+        "n3 has lost its lease.",
+    ]);
 });
 
 test("one node's warning does not hide another node's error", () => {

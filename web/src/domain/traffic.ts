@@ -32,6 +32,8 @@ export interface OriginRow {
     p50: number | null;
     p95: number | null;
     isFailing: boolean;
+    /** Whether the node has sent it a request, without which its health is unknown. */
+    isContacted: boolean;
     /** When the origin started failing, in milliseconds since the epoch. */
     since: number | null;
     reason: string;
@@ -47,6 +49,7 @@ export function originRows(metrics: Metrics): readonly OriginRow[] {
         p50: metric(row, "ms.p50"),
         p95: metric(row, "ms.p95"),
         isFailing: row.health === "failing",
+        isContacted: row.health !== "unknown",
         since: metric(row, "since"),
         reason: typeof row.reason === "string" ? row.reason : "",
     }));

@@ -46,6 +46,8 @@ export interface OriginTraffic extends Calls {
     p50: number | null;
     p95: number | null;
     isFailing: boolean;
+    /** Whether any node has sent it a request, without which its health is unknown. */
+    isContacted: boolean;
     since: number | null;
     reason: string;
 }
@@ -78,7 +80,7 @@ export function trafficAt(
     const samples = samplesIn(events, end, Math.max(windowMs * 2, 30_000));
     const reports = state.nodes.map((node) => {
         const isUp = node.up !== false;
-        const change = isUp ? changeOf(samples, node.id, state.t, windowMs) : null;
+        const change = isUp && node.metrics ? changeOf(samples, node.id, state.t, windowMs) : null;
         return { node, isUp, change, rows: isUp && node.metrics ? originRows(node.metrics) : [] };
     });
     const edges = reports.map(({ node, isUp, change, rows }) => {
@@ -167,6 +169,7 @@ function originsOf(
             p50: highest(reports.map((row) => row.p50)),
             p95: highest(reports.map((row) => row.p95)),
             isFailing: failing.length > 0,
+            isContacted: reports.some((row) => row.isContacted),
             since: failing.reduce<number | null>((min, { since }) => lower(min, since), null),
             reason: failing[0]?.reason ?? "",
         };

@@ -151,7 +151,7 @@ export function drawOrigins(stage: Stage, scene: Scene): void {
         drawCard(stage, box, origin.isFailing ? palette.bad : palette.strong);
         const name = layout.isDown ? narrowOrigin(origin.name, names) : origin.name;
         drawOriginText(stage, { ...origin, name }, box);
-        if (origin.origin !== "") drawSign(stage, origin.isFailing, box);
+        if (origin.isContacted) drawSign(stage, origin.isFailing, box);
     });
 }
 

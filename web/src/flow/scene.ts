@@ -18,7 +18,7 @@ export interface SceneEdge extends Omit<EdgeTraffic, "calls"> {
 
 export type SceneOrigin = Pick<
     OriginTraffic,
-    "origin" | "name" | "ok" | "errors" | "p95" | "isFailing" | "reason"
+    "origin" | "name" | "ok" | "errors" | "p95" | "isFailing" | "isContacted" | "reason"
 >;
 
 /**
@@ -54,6 +54,7 @@ function merged(group: readonly OriginTraffic[]): SceneOrigin {
         name: `${group.length} others`,
         p95: null,
         isFailing: false,
+        isContacted: false,
         reason: "",
     };
 }

@@ -8,17 +8,18 @@ import { Findings } from "../components/Findings";
 import { FlowLegend } from "../components/FlowLegend";
 import { LatestEvents } from "../components/LatestEvents";
 import { Link } from "../components/Link";
+import { MissingNodes } from "../components/MissingNodes";
 import { Problems } from "../components/Problems";
 import { RequestsChart } from "../components/RequestsChart";
 import { SavePicture } from "../components/SavePicture";
 import { StatusSign } from "../components/StatusSign";
 import { TopPaths } from "../components/TopPaths";
 import { TrafficFlow } from "../components/TrafficFlow";
-import { clock, nodeName } from "../domain/format";
+import { clock } from "../domain/format";
 import type { Happening } from "../domain/happenings";
 import { type Headline, headline as headlineOf } from "../domain/headline";
 import { kindOf } from "../domain/problems";
-import { type SiteTraffic, shareCounts, shareOf, siteName } from "../domain/siteTraffic";
+import { type SiteTraffic, shareCounts, siteName } from "../domain/siteTraffic";
 import { useHappenings } from "../store/archive";
 import { useFindings } from "../store/findings";
 import { useDelay, useIsCurrent, useView } from "../store/hooks";
@@ -44,14 +45,14 @@ export function OverviewScreen() {
     const { traffic, minute, problems } = useService();
     const day = useSiteTraffic({ window: "24h", by: "requests", limit: "1" });
     const pending = day.isPresent && day.failure === null ? "loading" : null;
-    const share = day.traffic === null ? pending : shareOf(day.traffic.sites);
+    const share = day.traffic === null ? pending : day.traffic.share;
     const headline = headlineOf(share, traffic, minute, problems);
     const isFailing = problems.some((problem) => kindOf(problem) === "origin-failing");
     const by = isFailing ? "errors" : "requests";
     const top = useSiteTraffic({ window: "5m", by, limit: String(PATHS) });
     const series = useRequestSeries();
     const peak = scaleOf(Math.max(peakOf(series), traffic.total));
-    const { state, historyStepMs } = useView();
+    const { state } = useView();
     const happened = useHappenings(state.t, series.windowMs);
     const found = useFindings("");
     const [change, setChange] = useState<Change | null>(null);
@@ -60,10 +61,13 @@ export function OverviewScreen() {
         headline.tone === "good" && first !== undefined
             ? { ...headline, tone: "warn", rest: `${first.title}.` }
             : headline;
+    const down = state.nodes.filter(({ up }) => up === false).map(({ id }) => id);
+    const missing = day.traffic?.missing_nodes ?? down;
     const purgedAt = happened.find((each) => each.kind === "purge")?.t ?? null;
     return (
         <>
             <HeadlineLine headline={shown} isCurrent={isCurrent} />
+            <MissingNodes nodes={missing} />
             <div className={`overview${isCurrent ? "" : " dimmed"}`}>
                 <section className="panel" aria-label="Traffic">
                     <ErrorBoundary what="the traffic">
@@ -82,13 +86,10 @@ export function OverviewScreen() {
                 <div className="sidebar">
                     <section aria-label="Problems" className="problems">
                         <h2>Problems</h2>
-                        {isCurrent && historyStepMs !== 0 ? (
+                        {isCurrent ? (
                             <Problems
                                 problems={problems}
-                                failing={
-                                    top.traffic?.paths.find(({ errors }) => errors > 0)?.name ??
-                                    null
-                                }
+                                top={top.traffic}
                                 found={found}
                                 lastEndedAt={happened.find(({ kind }) => kind === "up")?.t ?? null}
                                 onChosen={setChange}
@@ -124,7 +125,6 @@ function BusiestSites({ day }: { day: SiteTraffic }) {
     const [change, setChange] = useState<Change | null>(null);
     const sites = day.sites.filter(({ requests }) => requests > 0).slice(0, LISTED);
     if (sites.length === 0) return null;
-    const missing = day.missing_nodes.map(nodeName).join(", ");
     return (
         <section aria-label="Came from the cache" className="busiest-sites">
             <h2>
@@ -136,7 +136,7 @@ function BusiestSites({ day }: { day: SiteTraffic }) {
                         <Link href={linkTo("/sites", { site: each.site, last: "24h" })}>
                             {siteName(each.site)}
                         </Link>
-                        <span>{shareCounts(shareOf([each]))}</span>
+                        <span>{shareCounts(each.share)}</span>
                     </h3>
                     {each.pages.obstacle ? (
                         <>
@@ -146,9 +146,6 @@ function BusiestSites({ day }: { day: SiteTraffic }) {
                     ) : null}
                 </article>
             ))}
-            {missing === "" ? null : (
-                <p className="calm">These numbers exclude {missing}, which did not respond.</p>
-            )}
             <ChangeDialog change={change} onClose={() => setChange(null)} />
         </section>
     );

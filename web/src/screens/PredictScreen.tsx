@@ -1,38 +1,40 @@
-import type { Metrics } from "../api/wire.gen";
+import type { ReactNode } from "react";
 import { Block } from "../components/Block";
 import { Link } from "../components/Link";
 import { MechanismTable } from "../components/MechanismTable";
+import { MissingNodes } from "../components/MissingNodes";
+import { Failed, Loading, OnlyLive } from "../components/PanelState";
 import { ForecastBars, Lines } from "../components/PredictionCharts";
 import { RangePicker } from "../components/RequestsChart";
-import { count, counted, nodeName, percent, waitingTime } from "../domain/format";
+import { count, counted, NO_DATA, nodeName, percent, waitingTime } from "../domain/format";
 import { columnsOf } from "../domain/history";
 import { counters, metricText, total } from "../domain/metrics";
 import {
-    type Allowance,
-    accountOf,
-    allowancesOf,
     CHARTED,
     forecastBins,
     gainsPerMinute,
     mostPrefetched,
+    type PredictionReport,
     rateOf,
     savedShares,
 } from "../domain/prediction";
 import { shortOrigin } from "../domain/routes";
-import { useEvents, useView } from "../store/hooks";
+import { reporting, silent } from "../domain/state";
+import { useEvents, useIsPresent, useResource, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
 import { type Series, useSeries } from "../store/traffic";
 import { explainQuery } from "./screens";
 import "../styles/prediction.css";
 
 const LISTED = 6;
+const REFRESH_MS = 2_000;
 
 /** The number of points in a chart. With more, each share would rest on too few requests. */
 const POINTS = 30;
 
 /** The Prediction page, which shows how well the models do and what each mechanism gains and costs. */
 export function PredictScreen() {
-    const { state, historyStepMs } = useView();
+    const { state, past } = useView();
     const series = useSeries(
         POINTS,
         (metrics) => counters(metrics, CHARTED),
@@ -41,12 +43,16 @@ export function PredictScreen() {
     const sums = CHARTED.map((_, i) =>
         series.points.reduce((sum, { rates }) => sum + (rates?.[i] ?? 0), 0),
     );
-    const metrics = state.nodes.map((each) => each.metrics);
-    const states = metrics.map((each) => metricText(each, "predict", "prefetching"));
-    const isOff = states.includes("off") && !states.includes("on");
-    const account = accountOf(metrics);
-    const pages = total(metrics, "predict.pages") ?? 0;
-    if (historyStepMs !== null) {
+    const isPresent = useIsPresent();
+    const { data, failure } = useResource(isPresent ? "/admin/prediction" : null, REFRESH_MS);
+    const report = isPresent && failure === null ? (data as PredictionReport | null) : null;
+    /** Shows a part of the report, or why there is none. */
+    const ofReport = (show: (known: PredictionReport) => ReactNode) => {
+        if (report !== null) return show(report);
+        if (!isPresent) return <OnlyLive />;
+        return failure === null ? <Loading what="Loading" /> : <p className="calm">{NO_DATA}</p>;
+    };
+    if (past !== null) {
         return (
             <h1 className="panel state">
                 This page cannot be rewound that far. Go back to live and choose a longer time
@@ -57,28 +63,9 @@ export function PredictScreen() {
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>
-            {pages === 0 ? null : (
-                <Warm pages={pages} warm={total(metrics, "predict.pages_warm")} />
-            )}
-            <div className="saved">
-                <p className="figure" data-testid="saved">
-                    {count(account?.waits ?? null)}{" "}
-                    <span>{account?.waits === 1 ? "wait" : "waits"} avoided</span>
-                </p>
-                <div>
-                    {account === null ? null : (
-                        <p>
-                            Since the nodes started, the origins have received{" "}
-                            {counted(account.received, "request")}, including {count(account.spent)}{" "}
-                            sent in the background to spare visitors a wait.
-                        </p>
-                    )}
-                    {isOff ? <p>Prefetching is off. Turn it on with neuroctl predict on.</p> : null}
-                    {state.nodes.map(({ id, metrics }) => (
-                        <ModelProblem key={id} id={id} metrics={metrics} />
-                    ))}
-                </div>
-            </div>
+            {isPresent && failure !== null ? <Failed what="the figures" failure={failure} /> : null}
+            {report === null ? null : <Summary report={report} />}
+            <MissingNodes nodes={report?.missing_nodes ?? silent(state)} />
             <div className="two prediction">
                 <Block
                     title="Eviction: PPO against LRU"
@@ -87,14 +74,14 @@ export function PredictScreen() {
                     <Eviction series={series} sums={sums} />
                 </Block>
                 <Block title="Forecasts against what happened" note="since the nodes started">
-                    <Forecasts metrics={metrics} />
+                    {ofReport((known) => (
+                        <Forecasts report={known} />
+                    ))}
                 </Block>
                 <Block title="By mechanism" note="since the nodes started">
-                    {account === null ? (
-                        <p className="calm">No node has reported these counts.</p>
-                    ) : (
-                        <MechanismTable account={account} />
-                    )}
+                    {ofReport(({ total }) => (
+                        <MechanismTable total={total} />
+                    ))}
                     <p className="soft">
                         When a background request avoids a wait, it replaces the request that the
                         visitor would have caused. So does a read-ahead that is still running when
@@ -103,7 +90,9 @@ export function PredictScreen() {
                 </Block>
                 <div>
                     <Block title="All mechanisms over time" note="per minute">
-                        {Math.max(...gainsPerMinute(sums)) === 0 ? (
+                        {series.points.every(({ rates }) => rates === null) ? (
+                            <p className="calm">There is no data for this period yet.</p>
+                        ) : Math.max(...gainsPerMinute(sums)) === 0 ? (
                             <p className="calm">No mechanism was active in this period.</p>
                         ) : (
                             <Lines
@@ -117,7 +106,9 @@ export function PredictScreen() {
                         )}
                     </Block>
                     <Block title="Time taken from each origin" note="during the last day">
-                        <Allowances allowances={allowancesOf(metrics)} />
+                        {ofReport((known) => (
+                            <Allowances report={known} />
+                        ))}
                     </Block>
                     <Block title="Prefetched most often" note="chance of a visit">
                         <MostPrefetched />
@@ -128,22 +119,52 @@ export function PredictScreen() {
     );
 }
 
-function Warm({ pages, warm }: { pages: number; warm: number | null }) {
+function Summary({ report: { total, nodes } }: { report: PredictionReport }) {
+    const waits = total.all.waits_avoided;
     return (
-        <div className="saved" data-testid="warm-pages">
-            <p className="figure">
-                {count(warm)} <span>of {counted(pages, "page")} warm</span>
-            </p>
-            <p>Visitors get a warm page without waiting for the application.</p>
-        </div>
+        <>
+            {total.pages === 0 ? null : (
+                <div className="saved" data-testid="warm-pages">
+                    <p className="figure">
+                        {count(total.warm_pages)}{" "}
+                        <span>of {counted(total.pages, "page")} warm</span>
+                    </p>
+                    <p>Visitors get a warm page without waiting for the application.</p>
+                </div>
+            )}
+            <div className="saved">
+                <p className="figure" data-testid="saved">
+                    {count(waits)} <span>{waits === 1 ? "wait" : "waits"} avoided</span>
+                </p>
+                <div>
+                    <p>
+                        Since the nodes started, the origins have received{" "}
+                        {counted(total.received, "request")}, including{" "}
+                        {count(total.all.origin_requests)} sent in the background to spare visitors
+                        a wait.
+                    </p>
+                    {nodes.some(({ prefetching }) => prefetching) ? null : (
+                        <p>Prefetching is off. Turn it on with neuroctl predict on.</p>
+                    )}
+                    {nodes
+                        .filter(({ model_problem }) => model_problem !== "")
+                        .map(({ node, model, model_problem }) => (
+                            <p key={node} className="soft">
+                                {node} is still using {model}: {model_problem}
+                            </p>
+                        ))}
+                </div>
+            </div>
+        </>
     );
 }
 
 function Eviction({ series, sums }: { series: Series; sums: readonly number[] }) {
-    const { nodes } = useView().state;
+    const nodes = reporting(useView().state);
     const all = nodes.map((each) => each.metrics);
     const updates = total(all, "predict.policy_updates");
     const [saved, savedByLru] = savedShares(sums);
+    if (nodes.length === 0) return <Loading />;
     if (updates === null)
         return <p className="calm">No node reports a PPO agent. It runs with --eviction ppo.</p>;
     if (!total(all, "storage.evictions") && rateOf(sums, "storage.evictions") === 0) {
@@ -182,14 +203,10 @@ function Eviction({ series, sums }: { series: Series; sums: readonly number[] })
     );
 }
 
-function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
-    const bins = forecastBins(metrics);
-    const models = metrics
-        .filter((each) => forecastBins([each]).some(({ checked }) => checked > 0))
-        .map((each) =>
-            metricText(each, "predict", "model") === "rate" ? "the rate rule" : "GPT-2",
-        );
-    if (models.length === 0) {
+function Forecasts({ report }: { report: PredictionReport }) {
+    const bins = forecastBins(report.total);
+    const models = report.nodes.map(({ model }) => (model === "rate" ? "the rate rule" : "GPT-2"));
+    if (bins.every(({ checked }) => checked === 0)) {
         return (
             <p className="calm">
                 No forecast has been checked yet. GPT-2 makes one for each object that two visitors
@@ -209,21 +226,13 @@ function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
     );
 }
 
-function ModelProblem({ id, metrics }: { id: number; metrics: Metrics | null }) {
-    const problem = metricText(metrics, "predict", "model_problem");
-    if (problem === "") return null;
-    return (
-        <p className="soft">
-            {nodeName(id)} is still using {metricText(metrics, "predict", "model")}: {problem}
-        </p>
-    );
-}
-
-function Allowances({ allowances }: { allowances: readonly Allowance[] }) {
+function Allowances({ report }: { report: PredictionReport }) {
+    const allowedSeconds = report.allowed_seconds;
+    const allowances = Object.entries(report.spent_seconds).sort(([, a], [, b]) => b - a);
     if (allowances.length === 0) return <p className="calm">Nothing has been refreshed yet.</p>;
     return (
         <ul className="ahead allowances">
-            {allowances.map(({ origin, spentSeconds, allowedSeconds }) => (
+            {allowances.map(([origin, spentSeconds]) => (
                 <li key={origin}>
                     <code>{shortOrigin(origin)}</code>
                     <span className="soft">{waitingTime(spentSeconds)}</span>

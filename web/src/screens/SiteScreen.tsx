@@ -23,8 +23,6 @@ import {
     type Measure,
     type Site,
     type SiteTraffic,
-    savedTotal,
-    shareOf,
     sharePercent,
     shortNames,
     siteName,
@@ -298,13 +296,13 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                                     {siteName(each.site)}
                                 </Link>
                             </th>
-                            <td className="number">{sharePercent(shareOf([each]))}</td>
+                            <td className="number">{sharePercent(each.share)}</td>
                             <td className="wide-only">{each.pages.obstacle?.title}</td>
                             <td className="number wide-only">{count(each.origin)}</td>
                             <td className="number wide-only">{count(each.requests)}</td>
                             <td className="number wide-only">{count(each.errors)}</td>
                             <td className="number wide-only">{bytes(each.bytes)}</td>
-                            <td className="number wide-only">{bytes(savedTotal(each))}</td>
+                            <td className="number wide-only">{bytes(each.body_savings.total)}</td>
                             <td>
                                 <Certificate site={each} />
                             </td>

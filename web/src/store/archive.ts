@@ -40,6 +40,7 @@ export function useArchive(query: string | null, spanMs = 0): Page {
     useEffect(() => {
         if (query === null || !isOpen) return;
         let isCurrent = true;
+        setPage((before) => ({ ...before, isLoading: true }));
         void archive(query).then(async (outcome) => {
             if (!isCurrent) return;
             const value = outcome.ok ? outcome.value : null;

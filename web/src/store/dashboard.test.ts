@@ -80,10 +80,10 @@ test("a recording opens at its end, steps, and jumps between important events", 
     const dashboard = withRecording();
     expect(dashboard.current()).toMatchObject({ position: EVENTS.length - 1, isLive: false });
     dashboard.seek(0);
-    dashboard.jump(1);
+    void dashboard.jump(1);
     expect(dashboard.log.events[dashboard.current().position]).toMatchObject({ kind: "purge" });
     dashboard.step(-1);
-    dashboard.jump(-1);
+    void dashboard.jump(-1);
     expect(dashboard.current().state).toEqual(dashboard.log.stateAt(dashboard.current().position));
 });
 
@@ -137,7 +137,12 @@ test("a link to a moment shows nothing until its events are loaded", async () =>
     dashboard.start(t);
     await vi.waitUntil(() => older.length === 1);
     expect(dashboard.current().isLoaded).toBe(false);
+    dashboard.toggle();
+    dashboard.step(1);
+    expect(dashboard.current()).toMatchObject({ isLoaded: false, pendingTime: t, state: { t: 0 } });
     older[0]?.(new Response(""));
+    await vi.waitUntil(() => older.length === 2);
+    older[1]?.(new Response(""));
     await vi.waitUntil(() => dashboard.current().isLoaded);
     expect(dashboard.current()).toMatchObject({ isLive: false, state: { t } });
     dashboard.suspend();
@@ -165,6 +170,6 @@ test("a moment in a gap of the loaded events comes from the history", async () =
     for (const each of EVENTS)
         dashboard.journal.append(each === EVENTS.at(-1) ? { ...each, t: each.t + night } : each);
     await dashboard.goTo(dashboard.journal.range[1] - night / 2);
-    expect(fetch.mock.calls[0]?.[0]).toContain("/metrics/history");
-    expect(dashboard.current().historyStepMs).toBe(0);
+    expect(fetch.mock.calls.join()).toContain("/metrics/history");
+    expect(dashboard.current().past?.history.nodes).toEqual([]);
 });

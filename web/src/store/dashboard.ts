@@ -1,12 +1,11 @@
-import { archive, history, trafficHistory } from "../api/http";
+import { history } from "../api/http";
 import type { WireEvent } from "../api/wire";
 import { type Connection, WireStream } from "../api/wireStream";
 import { DEFAULT_CAPACITY, EventLog } from "../domain/eventLog";
-import { readEntries } from "../domain/happenings";
-import { readHistory } from "../domain/history";
 import { findIdlePeriods, type IdlePeriod, isImportant } from "../domain/importance";
-import { AFTER_MS, BEFORE_MS, isRecorded, type Past, pastEvents } from "../domain/pastEvents";
+import { BEFORE_MS, isRecorded, type Past, pastEvents } from "../domain/pastEvents";
 import { readRecording, writeRecording } from "../domain/recording";
+import { fetchPast, nearestEvent, wholeJournal } from "./past";
 import { Player, SPEEDS } from "./player";
 import { FIRST_VIEW, type View } from "./view";
 
@@ -17,6 +16,8 @@ import { FIRST_VIEW, type View } from "./view";
 const PUBLISH_MS = 100;
 /** How far back the events must reach before a point in time for its rates to be computed. */
 const LEAD_MS = 15_000;
+/** How far back they must reach for earlier events to make no difference to any figure. */
+const FULL_LEAD_MS = 75_000;
 /**
  * How long a hidden tab keeps its connection open. It disconnects after that because browsers allow
  * only six connections per host.
@@ -46,11 +47,8 @@ export class Dashboard {
     private publishTimer: ReturnType<typeof setTimeout> | undefined;
     private frame = 0;
     private firstVersion: string | null = null;
-    /**
-     * The time that the user asked to see, while its events are still loading. It is null
-     * otherwise.
-     */
-    private pendingTime: number | null = null;
+    /** The journal, once it has all the events that the node still had. */
+    private wholeJournal: EventLog | null = null;
     private isLoadingPast = false;
     private mayHaveGap = false;
     private idleCache: { revision: number; periods: readonly IdlePeriod[] } | null = null;
@@ -87,7 +85,7 @@ export class Dashboard {
     // --- Event sources ---
 
     start(pendingTime: number | null): void {
-        this.pendingTime = pendingTime;
+        this.view = { ...this.view, pendingTime, isLive: pendingTime === null };
         this.stream.start();
     }
 
@@ -129,7 +127,6 @@ export class Dashboard {
         this.log = this.journal;
         for (const event of events) this.log.append(event);
         this.firstVersion = null;
-        this.pendingTime = null;
         this.set({
             ...FIRST_VIEW,
             source: { kind: "recording", name, malformed },
@@ -161,7 +158,7 @@ export class Dashboard {
             ...this.view,
             // If the URL specifies a time, stay in the loading state instead of briefly showing
             // live data.
-            isLoaded: this.view.isLoaded || this.pendingTime === null,
+            isLoaded: this.view.isLoaded || this.view.isLive,
             newCount: this.view.isLive ? 0 : this.view.newCount + fresh.length,
             revision: this.view.revision + 1,
         };
@@ -220,7 +217,8 @@ export class Dashboard {
         this.set({
             notice: "The node started a new journal, so earlier events were cleared from this page.",
             isLoaded: false,
-            historyStepMs: null,
+            past: null,
+            pendingTime: null,
             isLive: true,
             position: 0,
         });
@@ -235,84 +233,87 @@ export class Dashboard {
         const { journal } = this;
         const outcome = await history();
         if (this.journal !== journal) return;
-        const lengthBefore = journal.length;
-        if (outcome.ok) journal.prepend(outcome.value);
-        const added = this.log === journal ? journal.length - lengthBefore : 0;
-        this.set({ revision: this.view.revision + 1, position: this.view.position + added });
-        if (this.pendingTime !== null) await this.goTo(this.pendingTime);
+        this.prepend(outcome.ok ? outcome.value : []);
+        if (this.view.pendingTime !== null) await this.goTo(this.view.pendingTime);
     }
 
-    private async fetchPast(t: number): Promise<Past> {
-        const [from, to] = [Math.max(0, t - BEFORE_MS), t + AFTER_MS];
-        const [traffic, ...archived] = await Promise.all([
-            trafficHistory(from, to, 1_000),
-            archive(`kinds=incident&from=${from}&to=${to}`),
-            archive(`kinds=leader&to=${to}&limit=20`),
-            // This query reveals whether the current leader was elected after the requested period.
-            archive(`kinds=leader&from=${to}&limit=1`),
-        ]);
-        const failure = [traffic, ...archived].find((each) => !each.ok);
-        if (failure?.ok === false)
-            this.set({ notice: `Part of the history could not be loaded. ${failure.message}` });
-        return {
-            history: readHistory(traffic.ok ? traffic.value : null),
-            entries: archived.flatMap((each) => readEntries(each.ok ? each.value : null)),
-            present: this.journal.state,
-        };
+    private prepend(older: readonly WireEvent[]): void {
+        const { journal } = this;
+        const lengthBefore = journal.length;
+        journal.prepend(older);
+        const added = this.log === journal ? journal.length - lengthBefore : 0;
+        this.set({ revision: this.view.revision + 1, position: this.view.position + added });
     }
 
     // --- Displayed position ---
 
     seek(index: number): void {
+        if (!this.view.isLoaded) return;
         const position = Math.max(0, Math.min(index, this.log.length - 1));
         this.stopPlaying();
-        this.set({ position, state: this.log.stateAt(position), isLive: false, isPlaying: false });
+        const state = this.log.stateAt(position);
+        this.set({ position, state, isLive: false, isPlaying: false, pendingTime: null });
     }
 
     /**
-     * Displays the given time, using the loaded events if they cover it and fetching the node's
-     * history otherwise.
+     * Displays the given time. It is shown from actual events for as long as the node has them, and
+     * from the history after that, so a link shows the same in every tab.
      */
     async goTo(time: number): Promise<void> {
-        const t = Math.max(0, Math.round(time));
-        const [first, last] = this.log.range;
         const { journal } = this;
-        if (
-            this.view.source.kind === "recording" ||
-            (journal.covers(t) && journal.covers(t - LEAD_MS))
-        ) {
-            this.show(journal, t, null);
-        } else if (this.view.historyStepMs && t >= first + BEFORE_MS / 2 && t <= last) {
-            this.show(this.log, t, this.view.historyStepMs);
-        } else {
-            // Dragging the timeline calls this method many times, so remember only the latest
-            // target.
-            this.pendingTime = t;
-            if (this.isLoadingPast) return;
-            this.isLoadingPast = true;
-            const past = await this.fetchPast(t);
-            this.isLoadingPast = false;
-            if (this.pendingTime === t && this.journal === journal) this.showPast(past, t);
-            else if (this.pendingTime !== null) await this.goTo(this.pendingTime);
-        }
-    }
-
-    private showPast(past: Past, t: number): void {
-        const isKnown = isRecorded(past, t);
-        if (!isKnown && this.journal.covers(t)) {
-            this.show(this.journal, t, null);
+        const isRecording = this.view.source.kind === "recording";
+        if (journal.length === 0) {
+            this.set({ pendingTime: time, isLive: false });
             return;
         }
-        const log = new EventLog(Number.POSITIVE_INFINITY);
-        for (const event of pastEvents(past, t)) log.append(event);
-        this.show(log, t, isKnown ? past.history.stepMs : 0);
+        const t = Math.max(0, Math.round(time));
+        const [first, last] = this.log.range;
+        const { past } = this.view;
+        if (isRecording || this.isInJournal(t)) {
+            this.show(journal, t, null);
+        } else if (past?.failure === null && t >= first + BEFORE_MS / 2 && t <= last) {
+            this.show(this.log, t, past);
+        } else {
+            await this.load(t);
+        }
     }
 
-    private show(log: EventLog, t: number, historyStepMs: number | null): void {
+    private isInJournal(t: number): boolean {
+        const { journal } = this;
+        const lead = this.wholeJournal === journal ? LEAD_MS : FULL_LEAD_MS;
+        return journal.covers(t) && journal.covers(t - lead);
+    }
+
+    private async load(t: number): Promise<void> {
+        // Dragging the timeline asks for many times, so remember only the latest.
+        this.set({ pendingTime: t });
+        if (this.isLoadingPast) return;
+        this.isLoadingPast = true;
+        const { journal } = this;
+        if (this.wholeJournal !== journal) {
+            const older = await wholeJournal();
+            if (older !== null && this.journal === journal) {
+                this.wholeJournal = journal;
+                this.prepend(older);
+            }
+        }
+        const past = this.isInJournal(t) ? null : await fetchPast(t, journal.state);
+        this.isLoadingPast = false;
+        const { pendingTime } = this.view;
+        if (pendingTime === null) return;
+        if (pendingTime !== t || this.journal !== journal) await this.goTo(pendingTime);
+        else if (past === null || (!isRecorded(past, t) && journal.covers(t))) {
+            this.show(journal, t, null);
+        } else {
+            const log = new EventLog(Number.POSITIVE_INFINITY);
+            for (const event of pastEvents(past, t)) log.append(event);
+            this.show(log, t, past);
+        }
+    }
+
+    private show(log: EventLog, t: number, past: Past | null): void {
         this.log = log;
-        this.pendingTime = null;
-        const revision = this.view.revision + 1;
-        this.view = { ...this.view, isLoaded: true, historyStepMs, revision };
+        this.view = { ...this.view, isLoaded: true, past, revision: this.view.revision + 1 };
         this.seek(log.indexAt(t));
     }
 
@@ -330,18 +331,20 @@ export class Dashboard {
         if (isRecording) this.seek(this.log.length - 1);
         else {
             this.log = this.journal;
-            this.pendingTime = null;
             this.set({
+                isLoaded: this.journal.length > 0,
+                pendingTime: null,
                 isLive: true,
                 isPlaying: false,
                 newCount: 0,
-                historyStepMs: null,
+                past: null,
                 revision: this.view.revision + 1,
             });
         }
     }
 
     pause(): void {
+        if (!this.view.isLoaded) return;
         this.stopPlaying();
         this.set({ isLive: false, isPlaying: false, newCount: 0 });
     }
@@ -353,6 +356,7 @@ export class Dashboard {
     }
 
     play(): void {
+        if (!this.view.isLoaded) return;
         const isAtEnd = this.view.position >= this.log.length - 1;
         if (isAtEnd && this.view.source.kind === "live") {
             this.playOn();
@@ -414,21 +418,28 @@ export class Dashboard {
         this.set({ skipsIdle });
     }
 
-    /** Seeks to the next (1) or previous (-1) important event, if there is one. */
-    jump(direction: 1 | -1): void {
+    /** Goes to the next (1) or previous (-1) important event, or says that there is none. */
+    async jump(direction: 1 | -1): Promise<void> {
+        const { isLoaded, position, state, source } = this.view;
+        if (!isLoaded) return;
         const events = this.log.events;
-        for (let i = this.view.position + direction; i >= 0 && i < events.length; i += direction) {
+        for (let i = position + direction; i >= 0 && i < events.length; i += direction) {
             const event = events[i];
             if (event !== undefined && isImportant(event)) {
                 this.seek(i);
                 return;
             }
         }
-    }
-
-    /** Returns whether the events for the requested time are still loading. */
-    isSeekPending(): boolean {
-        return this.pendingTime !== null;
+        const found = source.kind === "live" ? await nearestEvent(state.t, direction) : null;
+        if (found?.ok === false) {
+            this.set({ notice: `The events could not be loaded. ${found.message}` });
+        } else if (found === null || found.value === null) {
+            this.set({
+                notice: `There is no ${direction > 0 ? "later" : "earlier"} important event.`,
+            });
+        } else {
+            await this.goTo(found.value);
+        }
     }
 
     idle(): readonly IdlePeriod[] {

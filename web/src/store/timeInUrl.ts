@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import type { Dashboard } from "./dashboard";
 import { useView } from "./hooks";
-import { currentLocation, replaceQuery } from "./location";
+import { currentLocation, linkTo, navigate, pushQuery, replaceQuery } from "./location";
 
 /**
  * How long to wait before updating the URL. Browsers limit the rate of URL changes, and dragging
@@ -9,22 +9,44 @@ import { currentLocation, replaceQuery } from "./location";
  */
 const SETTLE_MS = 200;
 
+/** Returns the time in the URL's `t` parameter, or null if it names none. */
+export function timeInUrl(): number | null {
+    const t = Number(currentLocation().query.get("t"));
+    return Number.isFinite(t) && t > 0 ? t : null;
+}
+
 /**
- * Keeps the URL's `t` parameter in sync with the displayed time, so that any view can be shared as
- * a link.
+ * Goes to a moment that the user has chosen, so that the browser's Back button returns from it.
+ * `path` is the screen to show, which is by default the current one.
+ */
+export function visit(dashboard: Dashboard, time: number, path?: string): void {
+    if (!dashboard.current().isLoaded) return;
+    const t = String(Math.round(time));
+    if (path === undefined) pushQuery({ t });
+    else navigate(linkTo(path, { t }));
+    void dashboard.goTo(time);
+}
+
+/**
+ * Keeps the URL's `t` parameter and the displayed time in sync, so that any view can be shared as a
+ * link, and the browser's Back and Forward buttons move through time.
  */
 export function useTimeInUrl(dashboard: Dashboard): void {
-    const { isLive, isPlaying, isLoaded, state } = useView();
-    const { t } = state;
+    const { isLive, isPlaying, isLoaded, pendingTime, state } = useView();
+    const wanted = isLive ? null : String(state.t);
     useEffect(() => {
-        if (!isLoaded || isPlaying) return;
-        const wanted = isLive ? null : String(t);
+        if (!isLoaded || isPlaying || pendingTime !== null) return;
         if (currentLocation().query.get("t") === wanted) return;
-        const timer = setTimeout(() => {
-            // Do not remove `t` while its events are still loading, even though the view counts as
-            // live until then.
-            if (!isLive || !dashboard.isSeekPending()) replaceQuery({ t: wanted });
-        }, SETTLE_MS);
+        const timer = setTimeout(() => replaceQuery({ t: wanted }), SETTLE_MS);
         return () => clearTimeout(timer);
-    }, [dashboard, isLive, isPlaying, isLoaded, t]);
+    }, [wanted, isPlaying, isLoaded, pendingTime]);
+    useEffect(() => {
+        const follow = () => {
+            const t = timeInUrl();
+            if (t !== null) void dashboard.goTo(t);
+            else if (dashboard.current().source.kind === "live") dashboard.goLive();
+        };
+        window.addEventListener("popstate", follow);
+        return () => window.removeEventListener("popstate", follow);
+    }, [dashboard]);
 }

@@ -10,7 +10,7 @@ import {
     readHistory,
 } from "../domain/history";
 
-import { effectOf, type Problem, problemsAt } from "../domain/problems";
+import { type Problem, problemsAt } from "../domain/problems";
 import { samplesIn } from "../domain/samples";
 import { OUTCOMES, outcomeCounts } from "../domain/traffic";
 import { type Traffic, trafficAt } from "../domain/trafficNow";
@@ -19,16 +19,11 @@ import { useDashboard, useDisplayedSecond, useLocation, useView } from "./hooks"
 
 const MINUTE_MS = 60_000;
 
-/** A problem, together with a description of its effect on visitors. */
-export interface ShownProblem extends Problem {
-    effect: string;
-}
-
 export interface Service {
     traffic: Traffic;
     /** The traffic of the last minute. */
     minute: Traffic;
-    problems: readonly ShownProblem[];
+    problems: readonly Problem[];
 }
 
 /**
@@ -45,16 +40,12 @@ export function useService(): Service {
         const { events, firstSeq, range } = dashboard.log;
         const traffic = trafficAt(events, position, state);
         const minute = trafficAt(events, position, state, MINUTE_MS);
-        const problems = problemsAt(state).map((problem) => ({
-            ...problem,
-            effect: effectOf(problem, events, position, dashboard.log.range[0]),
-        }));
         // Do not claim that there were no requests until the events for the whole minute have
         // loaded.
         const isMinuteKnown =
             state.t - range[0] >= MINUTE_MS || (firstSeq !== null && firstSeq <= state.oldest);
         const isKnown = traffic.isKnown && (isMinuteKnown || minute.requests > 0);
-        return { traffic, minute: { ...minute, isKnown }, problems };
+        return { traffic, minute: { ...minute, isKnown }, problems: problemsAt(state) };
     }, [dashboard, second, reportedAt, state.leader]);
 }
 

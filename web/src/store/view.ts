@@ -1,4 +1,5 @@
 import type { Connection } from "../api/wireStream";
+import type { Past } from "../domain/pastEvents";
 import { type ClusterState, EMPTY_STATE } from "../domain/state";
 
 export type Source = { kind: "live" } | { kind: "recording"; name: string; malformed: number };
@@ -46,11 +47,10 @@ export interface View {
      * otherwise.
      */
     skew: { from: string; to: string } | null;
-    /**
-     * The resolution of the displayed history in milliseconds. It is 0 if there is no history for
-     * the displayed time, and null if actual events are displayed instead of history.
-     */
-    historyStepMs: number | null;
+    /** The history that the displayed events were reconstructed from, or null for actual events. */
+    past: Past | null;
+    /** The time that the user has asked to see, while its data is still loading. */
+    pendingTime: number | null;
     /**
      * Whether actions are enabled. This becomes false once the node rejects an action as
      * unauthorized.
@@ -76,6 +76,7 @@ export const FIRST_VIEW: View = {
     dropped: 0,
     notice: null,
     skew: null,
-    historyStepMs: null,
+    past: null,
+    pendingTime: null,
     canWrite: true,
 };

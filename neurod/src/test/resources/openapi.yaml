@@ -94,6 +94,7 @@ paths:
         from: The start time in milliseconds since the Unix epoch.
         to: The end time in milliseconds since the Unix epoch.
         step: The interval between data points in seconds.
+        local: Set to "true" to get only what this node has recorded, without asking other nodes to fill its gaps.
       responses: *metrics
   /admin/explain:
     get:
@@ -158,7 +159,8 @@ paths:
         from: The start time in milliseconds since the Unix epoch.
         to: The end time in milliseconds since the Unix epoch.
         kinds: The kinds of event to return (see events.md).
-        q: Returns only events that contain this text.
+        q: Returns only events whose text or note contains this text.
+        order: Set to "oldest" to get the oldest events first.
         limit: The maximum number of events to return (up to 4000).
       responses: { "200": { description: OK, json: { record: neurod.monitoring.events.archive.EventArchive$Page } } }
   /admin/threads:

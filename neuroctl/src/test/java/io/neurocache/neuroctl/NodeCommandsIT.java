@@ -610,19 +610,18 @@ class NodeCommandsIT {
 
     @Test
     void statusReportsPredictionSavings() {
-        String metrics =
+        String report =
                 """
-                {"storage":{"evictions":%d},"predict":{"prefetching":"on",
-                "allowed_seconds":3600,"spent_seconds":{"shop":90},
-                "model":"rate","model_problem":"no library","policy":"ppo",
-                "waits_avoided":{"refresh":10,"stale":5},
-                "spent":{"refresh":20,"stale":4},"received":100,"received_for_visitors":70,
-                "received_for_polls":2,
-                "forecasts_checked":{"0-20":0,"20-40":10},"forecasts_expected":{"20-40":2.5},
-                "forecasts_visited":{"20-40":3},"policy_updates":7,
-                "policy_hit_ratio":0.861,"policy_hit_ratio_lru":0.8}}
+                {"allowed_seconds":3600,"spent_seconds":{"shop":90},"missing_nodes":[2],"total":{
+                "mechanisms":{"refresh":{"waits_avoided":10,"origin_requests":20},
+                "stale":{"waits_avoided":5,"origin_requests":4}},"all":{"waits_avoided":15},
+                "received":100,"received_for_visitors":70,"received_for_polls":2,
+                "received_for_others":4,"forecasts":{"0-20":{"checked":0},
+                "20-40":{"checked":10,"expected_share":0.25,"visited_share":0.3}}},
+                "nodes":[{"node":"n1","prefetching":true,"model":"rate","eviction":"ppo",
+                "model_problem":"no library","updates":7%s}]}
                 """;
-        pages.put("/metrics.json", metrics.formatted(0));
+        pages.put("/admin/prediction", report.formatted(""));
         assertEquals(0, run("predict", "status"), err::toString);
         assertEquals(
                 """
@@ -648,10 +647,11 @@ class NodeCommandsIT {
                 n1: no library
                 """,
                 out.toString(UTF_8));
-        pages.put("/metrics.json", metrics.formatted(1));
+        assertThat(err.toString(UTF_8)).contains("n2 is missing from this report");
+        pages.put("/admin/prediction", report.formatted(",\"hit_ratio\":0.861,\"hit_ratio_lru\":0.8"));
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("ppo       86.1  80.0");
-        pages.put("/metrics.json", "{\"predict\":{\"prefetching\":\"off\"}}");
+        pages.put("/admin/prediction", report.formatted("").replace("true", "false"));
         assertEquals(0, run("predict", "status", "--json"));
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("neuroctl predict on");
@@ -660,8 +660,11 @@ class NodeCommandsIT {
     @Test
     void predictionStatusBeginsWithTheWarmPages() {
         pages.put(
-                "/metrics.json",
-                "{\"predict\":{\"prefetching\":\"on\",\"pages\":480,\"pages_warm\":390}}");
+"/admin/prediction",
+                """
+                {"spent_seconds":{},"nodes":[{"prefetching":true}],
+                "total":{"pages":480,"warm_pages":390,"mechanisms":{},"all":{},"forecasts":{}}}
+                """);
         assertEquals(0, run("predict", "status"), err::toString);
         assertThat(out.toString(UTF_8)).startsWith("Warm pages: 390 of 480\n");
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Crc32c;
 import io.neurocache.base.x509.Certificates;
@@ -248,7 +249,7 @@ final class FormatsIT {
     private static void assertMetricsHistory(MetricsHistory history, Contents contents)
             throws Exception {
         long end = (contents.seconds() + 600) * 1_000;
-        JsonNode json = JsonMapper.shared().readTree(history.json(Query.of("/"), end));
+        JsonNode json = JsonMapper.shared().readTree(AdminJson.write(history.period(MetricsHistory.Range.of(Query.of("/"), end), end)));
         assertEquals("outcomes.hit", json.at("/columns/0").asString());
         long hits =
                 json.at("/nodes/0/points")

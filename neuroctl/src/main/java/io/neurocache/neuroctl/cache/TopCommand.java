@@ -7,7 +7,7 @@ import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.command.CachedShare;
+import io.neurocache.cluster.admin.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.FindingText;
@@ -155,7 +155,7 @@ public final class TopCommand implements Action.OnEdge {
     private static List<?> row(SiteTraffic site) {
         return List.of(
                 site.site(),
-                CachedShare.of(List.of(site)).cell(),
+                site.share().cell(),
                 Output.size(site.bytes()),
                 Output.size(site.savedBytes()),
                 site.savedMs() == 0 ? "-" : Output.duration(site.savedMs()),

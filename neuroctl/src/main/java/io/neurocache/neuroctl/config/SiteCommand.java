@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.base.HostNames;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.command.CachedShare;
+import io.neurocache.cluster.admin.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.FindingText;
@@ -96,7 +96,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
                                                     new Row(
                                                             host,
                                                             site.pages(),
-                                                            CachedShare.of(List.of(site)))))
+                                                            site.share())))
                             .sorted(Comparator.comparing(row -> row.site.host()))
                             .toList();
             io.list(

@@ -16,8 +16,8 @@ import java.util.Set;
  */
 record CurrentProblems(Health health) {
     /**
-     * The kinds of problems that concern the reporting node itself but whose messages do not name
-     * that node.
+     * The kinds of problems that concern the reporting node itself. Their messages get its name
+     * unless they begin with it.
      */
     private static final Set<String> OWN =
             Set.of(
@@ -95,7 +95,7 @@ record CurrentProblems(Health health) {
     }
 
     private Problem reword(Problem problem, Node reporter) {
-        if (OWN.contains(kind(problem))) {
+        if (OWN.contains(kind(problem)) && !problem.message().startsWith(reporter.name())) {
             String names =
                     health.names(node ->
                             node.edge().problems().contains(problem) && isCurrent(problem, node));

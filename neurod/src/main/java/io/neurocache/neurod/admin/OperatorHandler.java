@@ -100,6 +100,8 @@ public final class OperatorHandler implements ExchangeHandler {
     private final NodeEvents events;
     private final CatalogApi catalogApi;
     private final TrafficApi trafficApi;
+    private final HistoryApi historyApi;
+    private final PredictionApi predictionApi;
     private final ConfigApi configApi;
     private final JoinApi joinApi;
     private final CookieReplicator cookies;
@@ -107,6 +109,9 @@ public final class OperatorHandler implements ExchangeHandler {
     private final DiagnosticsApi diagnosticsApi;
     private final ReloadApi reloads;
     private final BlockingRequests past = new BlockingRequests("past", 16);
+
+    // A node waits for its peers' histories, so their requests to it have a limit of their own.
+    private final BlockingRequests ownPast = new BlockingRequests("own-past", 16);
 
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);
     private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
@@ -174,6 +179,8 @@ public final class OperatorHandler implements ExchangeHandler {
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);
+        this.historyApi = new HistoryApi(metrics, relayApi);
+        this.predictionApi = new PredictionApi(metrics, relayApi);
         this.diagnosticsApi =
                 new DiagnosticsApi(settings.dataDirectory(), settings.peerTransport());
     }
@@ -246,10 +253,7 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/health/live" -> Responses.json(exchange, Map.of("live", true));
             case "/metrics.json" -> sendMetrics(exchange, Responses.JSON, metrics::json);
             case "/metrics" -> sendMetrics(exchange, PROMETHEUS, metrics::prometheus);
-            case "/metrics/history" ->
-                    sendHistory(
-                            exchange,
-                            query -> metrics.history().json(query, System.currentTimeMillis()));
+            case "/metrics/history" -> sendHistory(exchange, historyApi::json);
             case "/wire" -> {
                 read(exchange);
                 events.bus().stream(exchange, () -> isReader(exchange));
@@ -309,6 +313,13 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/relay" -> relayToEdge(exchange);
             case "/admin/events" ->
                     sendHistory(exchange, query -> JsonRecords.bytes(events.archive().find(query)));
+            case "/admin/past" ->
+                    sendHistory(exchange, query -> JsonRecords.bytes(events.archive().past(query)));
+            case "/admin/prediction" -> {
+                requireMethod(exchange, "GET", "GET, HEAD");
+                throwIfDenied(accessControl.check(LoopbackRight.METRICS, exchange.request()));
+                searches.json(exchange, Query.of(exchange.request().target()), predictionApi::report);
+            }
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
             case "/admin/reload" -> post(exchange, Scope.ADMIN, _ -> reloads.request(exchange));
@@ -385,13 +396,18 @@ public final class OperatorHandler implements ExchangeHandler {
         Responses.ok(exchange, type, body.get());
     }
 
+    /** Computes JSON about the past from a request's query parameters. It may block. */
+    private interface History {
+        byte[] of(Query query) throws RequestException, InterruptedException;
+    }
+
     /**
      * Sends JSON from the event archive or the metrics history. The body is built and compressed
      * off the event loop.
      */
-    private void sendHistory(Exchange exchange, Body<byte[]> body) throws RequestException {
+    private void sendHistory(Exchange exchange, History body) throws RequestException {
         Query query = read(exchange);
-        past.start(
+        (query.text("local").equals("true") ? ownPast : past).start(
                 exchange,
                 () -> EncodedBody.of(exchange, body.of(query)).send(exchange, Responses.JSON));
     }

@@ -39,13 +39,8 @@ public enum PageView {
         }
         // A stale response has a miss reason if it was served only after the origin had failed.
         boolean isFallback = record.source() == Outcome.STALE && record.missReason() != null;
-        boolean isCached = Kind.of(record.source(), record.status()) == Kind.CACHE;
-        Route route = record.route();
-        boolean isFromDisk =
-                route != null
-                        && route.isDirectory()
-                        && (record.status() == 200 || record.status() == 304);
-        return (isCached || isFromDisk) && !isFallback ? CACHED : WAITED;
+        boolean isCached = Kind.of(SampledRequest.sourceOf(record), record.status()) == Kind.CACHE;
+        return isCached && !isFallback ? CACHED : WAITED;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.neurocache.neurod.traffic;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import tools.jackson.databind.annotation.JsonDeserialize;
 import io.netty.util.NetUtil;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Credentials;
@@ -56,7 +57,7 @@ public record SampledRequest(
         PageView pageView,
         boolean isPrivate,
         boolean isUnconvertedImage,
-        Obstacle obstacle,
+        @JsonDeserialize(converter = ReportedObstacle.class) Obstacle obstacle,
         int status,
         Outcome source,
         String reason,
@@ -92,7 +93,8 @@ public record SampledRequest(
         String target = UrlText.of(request.target());
         int mark = target.indexOf('?');
         String root = record.visitor().scheme() + "://" + Tokens.lower(request.authority());
-        Kind kind = Kind.of(record.source(), record.status());
+        Outcome source = sourceOf(record);
+        Kind kind = Kind.of(source, record.status());
         MissReason reason = record.missReason();
         Route route = record.route();
         boolean hasWaited = kind == Kind.ORIGIN || (kind == Kind.ERROR && reason != null);
@@ -111,11 +113,27 @@ public record SampledRequest(
                 route != null && isUnconvertedImage(record, route),
                 isFromDisk ? Obstacle.NONE : record.obstacle(),
                 record.status(),
-                record.source(),
+                source,
                 kind == Kind.ORIGIN && reason != null ? Tokens.lower(reason.name()).intern() : "",
                 record.bodyBytes(),
                 hasWaited ? waitMicros(record) : 0,
                 1);
+    }
+
+    /**
+     * Returns where a response came from. A file from a directory counts as a hit in all figures of
+     * a site, because its visitor has not waited for an application.
+     */
+    static Outcome sourceOf(RequestRecord record) {
+        Route route = record.route();
+        int status = record.status();
+        boolean isFile =
+                route != null
+                        && route.isDirectory()
+                        && (status == 200 || status == 206 || status == 304);
+        return isFile && Kind.of(record.source(), status) == Kind.ORIGIN
+                ? Outcome.HIT
+                : record.source();
     }
 
     private static boolean isPrivate(RequestHead request, Route route) {

@@ -243,7 +243,7 @@ public final class TrafficSampler implements ResponseListener {
     @SuppressWarnings("EnumOrdinal") // The ordinals are never persisted.
     public void responseEnded(RequestRecord response) {
         Route route = response.route();
-        Outcome source = response.source();
+        Outcome source = SampledRequest.sourceOf(response);
         if (route != null && source.isFromEndClient()) {
             current.of(route.site())[Kind.of(source, response.status()).ordinal()].add(
                     route.site(), response);

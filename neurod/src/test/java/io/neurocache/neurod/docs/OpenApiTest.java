@@ -2,6 +2,8 @@ package io.neurocache.neurod.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.lang.reflect.Method;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
@@ -42,6 +44,8 @@ class OpenApiTest {
                     "/wire/history",
                     "/admin/sample",
                     "/admin/counts",
+                    "/admin/past",
+                    "/admin/prediction",
                     "/admin/checks",
                     "/admin/config/source",
                     "/admin/stored",
@@ -161,6 +165,13 @@ class OpenApiTest {
                 object.withArray("required").add(name);
             }
             object.withObject("properties").set(name, value);
+        }
+        for (Method derived : record.getDeclaredMethods()) {
+            JsonProperty property = derived.getAnnotation(JsonProperty.class);
+            if (property != null && property.access() == JsonProperty.Access.READ_ONLY) {
+                object.withArray("required").add(derived.getName());
+                object.withObject("properties").set(derived.getName(), schema(derived.getGenericReturnType()));
+            }
         }
     }
 

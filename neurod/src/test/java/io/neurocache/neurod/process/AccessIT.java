@@ -140,6 +140,8 @@ class AccessIT {
         "GET, /wire, read",
         "GET, /wire/history, read",
         "GET, /admin/events, read",
+        "GET, /admin/past, read",
+        "GET, /admin/prediction, read",
         "GET, /ui/, read",
         "GET, /admin/origins, read",
         "GET, /admin/slab, read",

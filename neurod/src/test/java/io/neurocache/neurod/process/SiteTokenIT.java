@@ -74,6 +74,8 @@ class SiteTokenIT {
             /admin/cookies/clear       - ?site=mine.test
             /admin/counts              - ?sites=mine.test
             /admin/events              -
+            /admin/past                -
+            /admin/prediction          -
             /admin/host                -
             /admin/invitations         -
             /admin/invitations/revoke  -

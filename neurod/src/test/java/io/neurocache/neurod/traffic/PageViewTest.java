@@ -6,6 +6,7 @@ import static io.neurocache.neurod.traffic.PageView.NONE;
 import static io.neurocache.neurod.traffic.PageView.WAITED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -37,6 +38,7 @@ class PageViewTest {
     @TempDir Path folder;
 
     private final List<PageView> views = new ArrayList<>();
+    private final TrafficSampler sampler = new TrafficSampler(0);
     private volatile int status = 200;
     private volatile String type = "Text/HTML; charset=UTF-8";
     private volatile String cacheControl = "max-age=60";
@@ -68,7 +70,10 @@ class PageViewTest {
                         Unobserved.CACHE,
                         Unobserved.EVICTIONS,
                         _ -> {},
-                        ended -> views.add(PageView.of(ended)));
+                        ended -> {
+ views.add(PageView.of(ended));
+ sampler.responseEnded(ended);
+});
         node = VirtualEdge.startObserved(folder, EdgeRig.routes(origin.address()), observers);
     }
 
@@ -99,6 +104,19 @@ class PageViewTest {
                                 OriginAddress.of(new Directory(folder.toString(), List.of()))));
         visit();
         assertThat(views).containsExactly(CACHED);
+        sampler.drain((_, _) -> {});
+        assertThat(sampler.total()).extracting(SiteCounts::cached, SiteCounts::misses).containsExactly(1L, 0L);
+    }
+
+    @Test
+    void theSampleOfAnotherReleaseCountsAlthoughItsReasonIsUnknown() throws IOException {
+        visit();
+        Traffic own = sampler.read("", TrafficSampler.Window.MINUTES, 10);
+        String json = AdminJson.write(own);
+        assertThat(AdminJson.read(json, Traffic.class)).isEqualTo(own);
+        String older = json.replaceAll("(\"obstacle\":\\{\"kind\":\")\\w+", "$1COOKIE_AND_RESPONSE");
+        assertThat(older).isNotEqualTo(json);
+        assertThat(AdminJson.read(older, Traffic.class).requests()).extracting(SampledRequest::pageView).containsExactly(WAITED);
     }
 
     @Test

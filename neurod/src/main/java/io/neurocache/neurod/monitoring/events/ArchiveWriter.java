@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.events;
 
+import io.neurocache.base.Plural;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.model.coherence.LongUrls;
 import io.neurocache.edge.model.coherence.Purge;
@@ -21,10 +22,13 @@ import java.util.stream.Stream;
 final class ArchiveWriter {
     /**
      * The maximum number of purges per minute that are recorded individually for each target type.
-     * Additional purges share a single entry, so that a flood of purges does not push older entries
-     * out of the archive.
+     * Additional purges share a single entry, which counts and lists them, so that a flood of purges does not
+     * push older entries out of the archive.
      */
-    static final int PURGES_PER_MINUTE = 5;
+    static final int PURGES_PER_MINUTE = 20;
+
+    /** The time within which the purges of one request are applied. */
+    private static final long REQUEST_MILLIS = 2_000;
 
     private static final int MAX_NAMES = 4;
 
@@ -37,6 +41,13 @@ final class ArchiveWriter {
     private final Map<Purge.Target, Integer> purges = new EnumMap<>(Purge.Target.class);
     private long minute;
     private String lastText = "";
+    private long lastMillis;
+
+    // These fields describe the purges of this minute that share an entry.
+    private final StringBuilder moreNames = new StringBuilder();
+    private long moreSince;
+    private int more;
+    private int moreRecorded;
 
     ArchiveWriter(EventArchive archive, int self, InstantSource clock) {
         this.clock = clock;
@@ -88,28 +99,45 @@ final class ArchiveWriter {
     }
 
     synchronized void record(Purge purge, long index) {
-        long now = clock.millis() / 60_000;
-        if (now != minute) {
-            minute = now;
+        long now = clock.millis();
+        if (now / 60_000 != minute) {
+            flush();
+            minute = now / 60_000;
             purges.clear();
-            lastText = "";
+            moreNames.setLength(0);
+            more = 0;
+            moreRecorded = 0;
         }
         String text = (purge.isSoft() ? "Marked stale: " : "Purged ") + names(purge);
         // Skip duplicates, because a single request purges a prefix once for each equivalent form
         // of its host.
-        if (purge.target() == Purge.Target.PREFIX && text.equals(lastText)) {
+        if (purge.target() == Purge.Target.PREFIX
+                && text.equals(lastText)
+                && now - lastMillis < REQUEST_MILLIS) {
             return;
         }
         lastText = text;
-        int count = purges.merge(purge.target(), 1, Integer::sum);
-        if (count <= PURGES_PER_MINUTE) {
+        lastMillis = now;
+        if (purges.merge(purge.target(), 1, Integer::sum) <= PURGES_PER_MINUTE) {
             archive.add(Kind.PURGE, "" + index, text, "");
-        } else if (count == PURGES_PER_MINUTE + 1) {
-            archive.add(
+        } else if (more++ == 0) {
+            moreSince = now;
+            moreNames.append(names(purge));
+        } else if (moreNames.length() <= EventArchive.MAX_CHARS) {
+            moreNames.append("; ").append(names(purge));
+        }
+    }
+
+    /** Updates the entry that the additional purges of this minute share. Call this every second. */
+    synchronized void flush() {
+        if (more > moreRecorded) {
+            moreRecorded = more;
+            archive.replace(
                     Kind.PURGE,
-                    "more-" + minute,
-                    "More purges in the same minute",
-                    "such as " + names(purge));
+                    "more-n" + self + "-" + minute,
+                    moreSince,
+                    Plural.of(more, "more purge") + " in the same minute",
+                    moreNames.toString());
         }
     }
 
@@ -119,8 +147,8 @@ final class ArchiveWriter {
                         .map(name -> HOST.matcher(name).replaceFirst("$1"))
                         .distinct()
                         .toList();
-        int more = all.size() - MAX_NAMES;
-        String rest = more > 0 ? " and " + more + " more" : "";
+        int left = all.size() - MAX_NAMES;
+        String rest = left > 0 ? " and " + left + " more" : "";
         Stream<String> shown = all.stream().limit(MAX_NAMES).map(ObjectEvents::shown);
         String names = shown.collect(Collectors.joining(", ", "", rest));
         return switch (purge.target()) {

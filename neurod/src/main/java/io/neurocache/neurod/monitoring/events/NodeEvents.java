@@ -157,6 +157,11 @@ public final class NodeEvents implements AutoCloseable {
         return projection.members.size() != 1;
     }
 
+    /** Returns the members as this node last learned them, without waiting for Raft. */
+    public List<Reply.Member> members() {
+        return projection.members;
+    }
+
     /** Sets the listener that is called after the members have changed. It must not block. */
     public void onMembersChanged(Runnable listener) {
         membersListener = listener;
@@ -228,7 +233,7 @@ public final class NodeEvents implements AutoCloseable {
      */
     public void start(Edge edge, Supplier<ObjectNode> metrics, ObjIntConsumer<String> hitCounts) {
         isStarted = true;
-        archive.add(Kind.CLUSTER, "n" + self + " started", "version " + version);
+        archive.started(version);
         CacheEvents cache = new CacheEvents(edge, metrics, eviction, eventBus::publish);
         ObjIntConsumer<String> both =
                 (key, count) -> {
@@ -253,6 +258,7 @@ public final class NodeEvents implements AutoCloseable {
         if (nowNanos - stateNanos >= STATE_NANOS) {
             cache.publishState((nowNanos - stateNanos) / STATE_NANOS);
             stateNanos = nowNanos;
+            writer.flush();
             archive.tick().forEach(eventBus::publish);
             notifier.tick(clock.millis(), isInCharge());
         }
@@ -288,7 +294,8 @@ public final class NodeEvents implements AutoCloseable {
     public void close() {
         eventBus.stop();
         if (isStarted) {
-            archive.add(Kind.CLUSTER, "n" + self + " stopped", "");
+            writer.flush();
+            archive.stopped();
         }
         archive.store().save();
     }

@@ -19,16 +19,6 @@ import java.util.concurrent.TimeUnit;
  * unreachable or lagging.
  */
 final class ClusterCheck {
-
-    private static final Finding ONLY_MEMBER =
-            Kind.ONLY_MEMBER.of(
-                    "This node is the only member of its cluster, but nodes.yaml lists others."
-                            + " Purges and key-value writes do not reach those nodes.",
-                    "Choose one node whose data you want to keep. Start the other nodes with empty"
-                        + " data directories and \"role: joins\", then add them with neuroctl"
-                        + " cluster add. To run this node alone, remove the others from nodes.yaml"
-                        + " and restart it.");
-
     /** The time that a new member has to restart with the cluster's secret. */
     private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -63,13 +53,14 @@ final class ClusterCheck {
     }
 
     private void checkSelf(List<Finding> findings, NodeStatus status) {
+        String self = "n" + status.node();
         if (status.role().equals(NodeStatus.REPAIRING)) {
             findings.add(
                     Kind.REPAIRING.of(
                             !status.hasLeader()
-                                    ? "This node's Raft data is corrupt or was restored from a"
+                                    ? self + "'s Raft data is corrupt or was restored from a"
                                           + " copy. It cannot be repaired until there is a leader."
-                                    : "This node's Raft data is corrupt or was restored from a"
+                                    : self + "'s Raft data is corrupt or was restored from a"
                                             + " copy. The leader is repairing it.",
                             "Start all voters and check the disk. If there is still no leader,"
                                     + " restore a snapshot: neuroctl snapshot restore --help"));
@@ -77,7 +68,7 @@ final class ClusterCheck {
         if (status.role().equals(NodeStatus.LOST_DISK)) {
             findings.add(
                     Kind.LOST_DISK.of(
-                            "This node lost its data, so the other nodes reject it.",
+                            self + " lost its data, so the other nodes reject it.",
                             "Run neuroctl cluster remove %1$d, then neuroctl cluster add %1$d HOST:PORT"
                                             .formatted(status.node())
                                     + ". If a majority of the nodes lost their data, stop them and"
@@ -86,16 +77,16 @@ final class ClusterCheck {
         } else if (status.role().equals(NodeStatus.REMOVED)) {
             findings.add(
                     Kind.REMOVED.of(
-                            "This node was removed from the cluster.",
-                            "Stop this node if the removal was intended. If it was removed for"
+                            self + " was removed from the cluster.",
+                            "Stop that node if the removal was intended. If it was removed for"
                                     + " being offline too long, it will rejoin automatically."));
         } else if (!status.hasLeader() && status.last() == 0) {
             findings.add(
                     Kind.NO_LEADER.of(
-                            "This node cannot serve sites until it has received the cluster's"
+                            self + " cannot serve sites until it has received the cluster's"
                                     + " state.",
                             "If the cluster is new, start all voters in nodes.yaml. Otherwise add"
-                                    + " this node: neuroctl cluster add --help"));
+                                    + " that node: neuroctl cluster add --help"));
         } else if (!status.hasLeader()) {
             findings.add(
                     Kind.NO_LEADER.of(
@@ -106,13 +97,13 @@ final class ClusterCheck {
         } else if (cluster.lostForNanos() > 0) {
             findings.add(
                     Kind.LEASE_LOST.of(
-                            "This node has lost its lease. It cannot serve uploaded objects and"
+                            self + " has lost its lease. It cannot serve uploaded objects and"
                                     + " will serve cached pages only for as long as"
                                     + " stale-when-partitioned allows.",
                             status.leader() == status.node()
-                                    ? "Check whether this node's disk is full or slow, and look for"
+                                    ? "Check whether its disk is full or slow, and look for"
                                             + " errors in the log."
-                                    : "Check the connection to n"
+                                    : "Check its connection to n"
                                             + status.leader()
                                             + ", the leader."));
         }
@@ -236,7 +227,9 @@ final class ClusterCheck {
         boolean isOnlyMember =
                 expectsPeers && status.role().equals("leader") && status.peers().isEmpty();
         if (isOnlyMember) {
-            findings.add(ONLY_MEMBER);
+            findings.add(Kind.ONLY_MEMBER.of(
+ "n%d is the only member of its cluster, but nodes.yaml lists others. Purges and key-value writes do not reach those nodes.".formatted(status.node()),
+ "Choose one node whose data you want to keep. Start the other nodes with empty data directories and \"role: joins\", then add them with neuroctl cluster add. To run n%d alone, remove the others from nodes.yaml and restart it.".formatted(status.node())));
         }
     }
 }

@@ -122,7 +122,7 @@ public final class ClusterHealth {
             checkedRecoveryTerm = recoveryTerm;
         }
         if (status.role().equals(NodeStatus.LEFT_BEHIND)) {
-            findings.add(RecoveryFindings.LEFT_BEHIND);
+            findings.add(RecoveryFindings.leftBehind(status.node()));
             return;
         }
         if (cluster.isFenced()) {

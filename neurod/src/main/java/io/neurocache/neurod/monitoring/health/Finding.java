@@ -10,6 +10,7 @@ import io.neurocache.neurod.monitoring.health.Problem.Severity;
  * @param events the number of occurrences since the last check, or 0 if the finding describes an
  *     ongoing condition
  * @param setting the setting that would solve the problem for the subject, or an empty string
+ * @param effect what visitors have got because of the fault since the last check
  */
 record Finding(
         Kind kind,
@@ -18,7 +19,8 @@ record Finding(
         long events,
         String message,
         String hint,
-        String setting) {
+        String setting,
+        VisitorEffect effect) {
     /**
      * The kinds of problems. Each kind has a default severity and a number of seconds for which a
      * finding must persist before it is reported.
@@ -103,7 +105,7 @@ record Finding(
          * Returns a finding of this kind about a specific subject, such as another node or a file.
          */
         Finding about(String subject, String message, String hint) {
-            return new Finding(this, severity, subject, 0, message, hint, "");
+            return new Finding(this, severity, subject, 0, message, hint, "", VisitorEffect.NONE);
         }
 
         String text() {
@@ -113,15 +115,19 @@ record Finding(
 
     /** Returns a copy of this finding with the given number of occurrences. */
     Finding times(long count) {
-        return new Finding(kind, severity, subject, count, message, hint, setting);
+        return new Finding(kind, severity, subject, count, message, hint, setting, effect);
     }
 
     Finding as(Severity other) {
-        return new Finding(kind, other, subject, events, message, hint, setting);
+        return new Finding(kind, other, subject, events, message, hint, setting, effect);
     }
 
     Finding offering(String other) {
-        return new Finding(kind, severity, subject, events, message, hint, other);
+        return new Finding(kind, severity, subject, events, message, hint, other, effect);
+    }
+
+    Finding causing(VisitorEffect other) {
+        return new Finding(kind, severity, subject, events, message, hint, setting, other);
     }
 
     String id() {

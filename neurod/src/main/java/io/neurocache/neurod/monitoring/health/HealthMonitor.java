@@ -219,7 +219,7 @@ public final class HealthMonitor {
             events.activity().record();
         }
         tracker.update(findings, ended, cluster.uptimeMillis(), System.currentTimeMillis());
-        events.archive().problems(problems().stream().map(each -> each.alert("changed")).toList());
+        events.archive().problems(problems().stream().map(Problem::ongoing).toList());
     }
 
     private void fallback(List<Finding> findings, Fallback fallback, String cause) {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
@@ -12,6 +13,8 @@ import io.neurocache.neurod.monitoring.events.journal.EventBody;
  * @param subject the affected origin, node, host or file, or an empty string
  * @param sinceMillis when the problem started, in milliseconds since the epoch
  * @param count the number of occurrences since then, such as the number of failed requests
+ * @param errors the errors that visitors have got because of the problem, as far as they are known
+ * @param stale the stale pages that visitors have got because of it, as far as they are known
  * @param message a description of the problem, which avoids frequently changing numbers
  * @param hint advice on how to fix the problem
  * @param setting the setting that the hint suggests for the subject's site, or an empty string
@@ -22,6 +25,8 @@ public record Problem(
         String subject,
         @JsonProperty("since") long sinceMillis,
         long count,
+        long errors,
+        long stale,
         String message,
         String hint,
         String setting) {
@@ -46,6 +51,11 @@ public record Problem(
     public EventBody.Alert alert(String state) {
         String level = Units.label(severity);
         return new EventBody.Alert(id, level, subject, sinceMillis, count, message, hint, state);
+    }
+
+    /** Returns this problem as the event archive records it. */
+    EventArchive.Ongoing ongoing() {
+        return new EventArchive.Ongoing(alert("changed"), errors, stale);
     }
 
     /** Returns the kind of problem, which is the part of the ID before the first colon. */

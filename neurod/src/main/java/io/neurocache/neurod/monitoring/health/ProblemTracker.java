@@ -55,6 +55,7 @@ final class ProblemTracker {
         private final long sinceMillis;
         private long lastMillis;
         private long count;
+        private VisitorEffect effect = VisitorEffect.NONE;
         private long reportedMillis;
 
         /**
@@ -76,6 +77,8 @@ final class ProblemTracker {
                     finding.subject(),
                     sinceMillis,
                     Math.max(1, count),
+ effect.errors(),
+ effect.stale(),
                     finding.message(),
                     finding.hint(),
                     finding.setting());
@@ -114,6 +117,7 @@ final class ProblemTracker {
             entry.finding = finding;
             entry.lastMillis = nowMillis;
             entry.count += finding.events();
+            entry.effect = entry.effect.plus(finding.effect());
         }
         for (Iterator<Entry> each = entries.values().iterator(); each.hasNext(); ) {
             Entry entry = each.next();

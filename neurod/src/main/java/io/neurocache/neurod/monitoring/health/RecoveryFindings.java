@@ -20,17 +20,14 @@ final class RecoveryFindings {
             "Take that node out of the load balancer and repeat any purges that were sent to it. "
                     + REJOIN;
 
-    /**
-     * The finding that a node reports about itself if the cluster was recovered without it. It
-     * replaces all other findings about the cluster.
-     */
-    static final Finding LEFT_BEHIND =
-            Finding.Kind.LEFT_BEHIND.of(
-                    "The cluster was recovered without this node, so it is not serving anything"
-                            + " from its cache.",
-                    "Take this node out of the load balancer. " + REJOIN);
-
     private RecoveryFindings() {}
+
+    /** Returns the finding of a node that has learned that the cluster was recovered without it. */
+    static Finding leftBehind(int self) {
+        return Finding.Kind.LEFT_BEHIND.of(
+                "n%d was left out when the cluster was recovered, so it is not serving anything from its cache.".formatted(self),
+                "Take that node out of the load balancer. " + REJOIN);
+    }
 
     /**
      * Returns the finding about a former member that responds only on its edge (HTTP) port. Without

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.health;
 
+import java.util.Objects;
+import java.util.function.Function;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginClock;
@@ -73,6 +75,9 @@ final class TrafficCheck {
      */
     private final Set<OriginAddress> down = new HashSet<>();
 
+    /** The counters of the routes at the previous check, or null before the first one. */
+    private @Nullable Map<String, RouteTraffic> lastTraffic;
+
     /** The text of the active configuration, or null before the first one. Guarded by this. */
     private @Nullable String configuration;
 
@@ -104,7 +109,10 @@ final class TrafficCheck {
      * resolved to {@code ended}.
      */
     void run(List<Finding> findings, Set<String> ended) {
-        visitors(findings);
+        Map<String, RouteTraffic> traffic = edge.traffic().routes();
+        Map<String, RouteTraffic> before = Objects.requireNonNullElse(lastTraffic, traffic);
+        lastTraffic = traffic;
+        visitors(findings, RouteTraffic.sum(traffic.values()));
         List<OriginRefusals.Refusal> refusals = edge.originRefusals();
         List<Finding> ofPages = edge.pageProblems().stream().map(TrafficCheck::describe).toList();
         findings.addAll(ofPages);
@@ -115,7 +123,7 @@ final class TrafficCheck {
                         ofPages.stream().map(Finding::id).noneMatch(refusal.id()::equals))
                 .forEach(findings::add);
         floods.run(findings, ended);
-        origins(findings, ended, refusals);
+        origins(findings, ended, refusals, origin -> VisitorEffect.of(origin, edge.routes(), before, traffic));
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
@@ -227,8 +235,7 @@ final class TrafficCheck {
                         + PersonalizedPage.ADVICE);
     }
 
-    private void visitors(List<Finding> findings) {
-        RouteTraffic total = edge.traffic().total();
+    private void visitors(List<Finding> findings, RouteTraffic total) {
         long requests = total.requests(Outcome.HITS) + total.requests(Outcome.MISSES);
         clientErrors.add(requests, total.requests(List.of(Outcome.ERROR)));
         maintenancePages.add(
@@ -246,7 +253,7 @@ final class TrafficCheck {
             findings.add(
                     Kind.VISITOR_ERRORS
                             .of("Visitors are getting errors.", hint + changeHint)
-                            .times(clientErrors.latest()));
+                            .times(clientErrors.latest()).causing(new VisitorEffect(clientErrors.latest(), 0)));
         }
     }
 
@@ -263,7 +270,7 @@ final class TrafficCheck {
     }
 
     private void origins(
-            List<Finding> findings, Set<String> ended, List<OriginRefusals.Refusal> refusals) {
+            List<Finding> findings, Set<String> ended, List<OriginRefusals.Refusal> refusals, Function<OriginAddress, VisitorEffect> effect) {
         Routes routes = edge.routes();
         Set<OriginAddress> active = routes.origins();
         originErrors.keySet().retainAll(active);
@@ -297,7 +304,7 @@ final class TrafficCheck {
                 Finding failing =
                         Kind.ORIGIN_FAILING
                                 .about(address.toString(), message, HINT)
-                                .times(recent.latest());
+                                .times(recent.latest()).causing(effect.apply(address));
                 findings.add(canFailOver(routes, address) ? failing.as(Severity.WARNING) : failing);
             }
         }

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.metrics;
 
+import io.neurocache.neurod.monitoring.metrics.HistoryPeriod.NodePoints;
+import io.neurocache.neurod.monitoring.metrics.HistoryPeriod.OriginPoints;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
@@ -318,23 +320,33 @@ public final class MetricsHistory {
     }
 
     /**
-     * Returns the requested part of the history as JSON. The query parameters {@code from} and
-     * {@code to} give the time range in milliseconds since the epoch, and default to the last 15
-     * minutes. The parameter {@code step} sets the minimum number of seconds between data points.
+     * A requested part of the history.
      *
-     * @throws RequestException if a parameter is invalid
+     * @param minStep the minimum number of seconds between data points
      */
-    public byte[] json(Query query, long nowMillis) throws RequestException {
-        long to = query.number("to", nowMillis) / 1_000;
-        long from = query.number("from", Math.max(0, to * 1_000 - DEFAULT_MILLIS)) / 1_000;
-        int kept = stepFor(from, nowMillis / 1_000);
-        int step = Math.ceilDiv(query.count("step", 1, MAX_STEP_SECONDS), kept) * kept;
-        long end = Math.min(to, nowMillis / 1_000);
-        List<NodePoints> all = new ArrayList<>();
-        synchronized (this) {
-            nodes.forEach((id, rows) -> all.add(points(id, rows.between(kept, step, from, end))));
+    public record Range(long fromSecond, long toSecond, int minStep) {
+        /**
+         * Reads the query parameters {@code from} and {@code to}, which are in milliseconds since
+         * the epoch and default to the last 15 minutes, and {@code step}.
+         *
+         * @throws RequestException if a parameter is invalid
+         */
+        public static Range of(Query query, long nowMillis) throws RequestException {
+            long to = query.number("to", nowMillis) / 1_000;
+            long from = query.number("from", Math.max(0, to * 1_000 - DEFAULT_MILLIS)) / 1_000;
+            return new Range(
+                    from, Math.min(to, nowMillis / 1_000), query.count("step", 1, MAX_STEP_SECONDS));
         }
-        return JsonRecords.bytes(new Period(nowMillis, step, COLUMNS, ORIGIN_COLUMNS, all));
+    }
+
+    /** Returns a part of the history, in the finest resolution that reaches back far enough. */
+    public synchronized HistoryPeriod period(Range range, long nowMillis) {
+        int kept = stepFor(range.fromSecond, nowMillis / 1_000);
+        int step = Math.ceilDiv(range.minStep, kept) * kept;
+        List<NodePoints> all = new ArrayList<>();
+        nodes.forEach((id, rows) ->
+                all.add(points(id, rows.between(kept, step, range.fromSecond, range.toSecond))));
+        return new HistoryPeriod(nowMillis, step, COLUMNS, ORIGIN_COLUMNS, all, List.of());
     }
 
     /**
@@ -348,20 +360,6 @@ public final class MetricsHistory {
                 .orElse(RESOLUTIONS.getLast())
                 .step();
     }
-
-    /** The response body of {@code /metrics/history}. */
-    record Period(
-            long now,
-            int step,
-            List<String> columns,
-            @JsonProperty("origin_columns") List<String> originColumns,
-            List<NodePoints> nodes) {}
-
-    /** The data points of one node and its origins. */
-    record NodePoints(int node, List<long[]> points, List<OriginPoints> origins) {}
-
-    /** The data points for one node's requests to an origin. */
-    record OriginPoints(String origin, List<long[]> points) {}
 
     private NodePoints points(int node, List<long[]> rows) {
         List<OriginPoints> byOrigin = new ArrayList<>();

@@ -1,7 +1,9 @@
 package io.neurocache.neurod.monitoring.events;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.neurod.common.http.Query;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
@@ -31,6 +33,7 @@ class ArchiveWriterTest {
     }
 
     private List<String> texts() {
+        writer.flush();
         return archive.tick().stream().map(EventBody.Archived::text).toList();
     }
 
@@ -64,11 +67,30 @@ class ArchiveWriterTest {
         List<String> texts = texts();
         assertEquals(
                 List.of(
-                        "Purged tag t4",
-                        "More purges in the same minute",
+                        "Purged tag t19",
+                        "980 more purges in the same minute",
                         "Purged everything",
                         "Purged tag later"),
                 texts.subList(ArchiveWriter.PURGES_PER_MINUTE - 1, texts.size()));
+    }
+
+    @Test
+    void theSharedEntryOfPurgesCountsAndListsThem() throws Exception {
+        for (int i = 0; i < ArchiveWriter.PURGES_PER_MINUTE + 3; i++) {
+            purge(Target.TAGS, true, "t" + i);
+            texts();
+        }
+        assertThat(archive.find(Query.of("/?q=tag+t21")).events())
+                .extracting(each -> each.text() + ": " + each.note())
+                .containsExactly("3 more purges in the same minute: tag t20; tag t21; tag t22");
+    }
+
+    @Test
+    void aPrefixThatIsPurgedAgainIsRecordedAgain() {
+        purge(Target.PREFIX, true, "a/img/");
+        now += 10_000;
+        purge(Target.PREFIX, true, "a/img/");
+        assertEquals(List.of("Purged a/img/**", "Purged a/img/**"), texts());
     }
 
     @Test

@@ -36,10 +36,10 @@ class ProblemTest {
     @Test
     void hasTheDocumentedFieldsInJson() {
         Problem problem =
-                new Problem("a:b", Problem.Severity.WARNING, "b", 7, 2, "M.", "H.", "s=1");
+                new Problem("a:b", Problem.Severity.WARNING, "b", 7, 2, 3, 4, "M.", "H.", "s=1");
         assertEquals(
                 """
-                {"id":"a:b","severity":"warning","subject":"b","since":7,"count":2,\
+                {"id":"a:b","severity":"warning","subject":"b","since":7,"count":2,"errors":3,"stale":4,\
                 "message":"M.","hint":"H.","setting":"s=1"}\
                 """,
                 AdminJson.write(problem));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.admin.AdminJson;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -53,8 +54,12 @@ class MetricsHistoryTest {
     }
 
     private static Map<String, Object> read(MetricsHistory history, String query) throws Exception {
-        byte[] json = history.json(Query.of("/metrics/history?" + query), (START + 600) * 1_000);
-        return JsonReader.object(new String(json, UTF_8));
+        return JsonReader.object(AdminJson.write(recorded(history, query)));
+    }
+
+    private static HistoryPeriod recorded(MetricsHistory history, String query) throws Exception {
+        long end = (START + 600) * 1_000;
+        return history.period(MetricsHistory.Range.of(Query.of("/metrics/history?" + query), end), end);
     }
 
     /** Returns the first column of the points of a node or an origin. */
@@ -93,6 +98,31 @@ class MetricsHistoryTest {
                 List.of(300L, 5L),
                 first(read(history, period(START - 86_400, START + 60, 1)), "nodes"),
                 "the rows of a minute");
+    }
+
+    @Test
+    void aPeerFillsTheGapOfACrashAndTheIncompleteIntervalBeforeIt() throws Exception {
+        MetricsHistory own = open();
+        var peer = new MetricsHistory(folder.resolve("peer"), 2);
+        for (int i = -1; i < 40; i++) {
+            now[0] += 5;
+            calls[0] += 5;
+            if (i < 15) {
+                own.add(1, START + i, now, Map.of(ORIGIN, calls.clone()));
+            }
+            peer.add(2, START + i, new long[now.length], Map.of(ORIGIN, new long[calls.length]));
+            peer.add(1, START + i, now, Map.of(ORIGIN, Arrays.copyOf(calls, 2)));
+        }
+        String query = period(START, START + 39, 10);
+        HistoryPeriod theirs = AdminJson.read(AdminJson.write(recorded(peer, query)), HistoryPeriod.class);
+        assertThat(recorded(own, query).hasGaps(1, START, START + 39)).isTrue();
+        assertThat(theirs.hasGaps(2, START, START + 39)).isFalse();
+
+        HistoryPeriod filled = recorded(own, query).filledFrom(1, Map.of(2, theirs), List.of(3));
+        var first = filled.nodes().getFirst();
+        assertThat(first.points()).extracting(point -> point[1]).containsExactly(50L, 50L, 50L, 50L);
+        assertThat(first.origins().getFirst().points()).extracting(point -> point[1]).containsExactly(50L, 50L, 50L, 50L);
+        assertThat(filled.missingNodes()).containsExactly(3);
     }
 
     @Test

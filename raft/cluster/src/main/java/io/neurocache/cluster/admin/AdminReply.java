@@ -1,5 +1,6 @@
 package io.neurocache.cluster.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.ArrayList;
@@ -171,7 +172,13 @@ public interface AdminReply {
             List<TopEntry> clients,
             List<TopEntry> agents,
             List<TopEntry> statuses,
-            List<TopEntry> reasons) {}
+            List<TopEntry> reasons) {
+        /** Returns the share of all listed sites together. */
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public CachedShare share() {
+            return CachedShare.of(sites);
+        }
+    }
 
     /**
      * The traffic totals for one site. Unlike the top lists, these counts are never sampled.
@@ -210,6 +217,11 @@ public interface AdminReply {
         public SiteTraffic {
             // A node of an older release does not report its savings.
             bodySavings = Objects.requireNonNullElse(bodySavings, BodySavings.NONE);
+        }
+
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public CachedShare share() {
+            return CachedShare.of(List.of(this));
         }
     }
 

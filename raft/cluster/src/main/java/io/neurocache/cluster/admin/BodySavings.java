@@ -1,5 +1,7 @@
 package io.neurocache.cluster.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+
 /**
  * The bytes that visitors did not have to download, because a node sent them a smaller body than
  * the origin's. No byte counts twice, and only bodies that were sent completely count.
@@ -24,6 +26,7 @@ public record BodySavings(long compression, long deltas, long images) {
                 compression - other.compression, deltas - other.deltas, images - other.images);
     }
 
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public long total() {
         return compression + deltas + images;
     }

@@ -54,7 +54,13 @@ final class Entries {
                 entries.add(next);
             }
         }
-        return attributeErrorsToOrigins(entries);
+        long countedSince =
+                reports.stream()
+                        .filter(each -> !each.course().isEmpty())
+                        .mapToLong(each -> each.entry().since())
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+        return attributeErrorsToOrigins(entries, countedSince);
     }
 
     static boolean reaches(Archived entry, long millis) {
@@ -93,26 +99,37 @@ final class Entries {
     /**
      * Folds the errors sent to clients into the origin failure that caused them, so that an outage
      * appears as one incident instead of two.
+     *
+     * @param countedSince the time from which origin failures have counted their own errors. An
+     *     earlier one inherits the errors of all sites, because its report has none.
      */
-    private static List<Archived> attributeErrorsToOrigins(List<Archived> entries) {
+    private static List<Archived> attributeErrorsToOrigins(
+            List<Archived> entries, long countedSince) {
         List<Archived> kept = new ArrayList<>();
         int cause = -1;
         for (Archived entry : entries) {
             if (entry.id().startsWith("origin-failing:")) {
-                Archived before = kept.isEmpty() ? null : kept.getLast();
-                if (before != null && isCause(entry, before)) {
-                    entry = entry.withCounts(entry.count(), kept.removeLast().errors());
+                if (!kept.isEmpty() && explains(entry, kept.getLast(), countedSince)) {
+                    entry = folded(entry, kept.removeLast(), countedSince);
                 }
                 cause = kept.size();
-            } else if (cause >= 0 && isCause(kept.get(cause), entry)) {
-                Archived origin = kept.get(cause);
-                kept.set(
-                        cause, origin.withCounts(origin.count(), origin.errors() + entry.errors()));
+            } else if (cause >= 0 && explains(kept.get(cause), entry, countedSince)) {
+                kept.set(cause, folded(kept.get(cause), entry, countedSince));
                 continue;
             }
             kept.add(entry);
         }
         return kept;
+    }
+
+    private static boolean explains(Archived origin, Archived other, long countedSince) {
+        return isCause(origin, other) && (origin.since() < countedSince || origin.errors() > 0);
+    }
+
+    private static Archived folded(Archived origin, Archived errors, long countedSince) {
+        return origin.since() < countedSince
+                ? origin.withCounts(origin.count(), origin.errors() + errors.errors())
+                : origin;
     }
 
     private static boolean isCause(Archived origin, Archived other) {

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.events.archive;
 
+import org.jspecify.annotations.Nullable;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
@@ -56,6 +57,12 @@ public final class EventArchive {
         }
     }
 
+    /** A current problem of this node, with the errors and stale pages that visitors have got. */
+    public record Ongoing(EventBody.Alert alert, long errors, long stale) {}
+
+    /** An incident that is open on this node. */
+    private record Open(Archived entry, List<Course.Point> course) {}
+
     private final int self;
     private final InstantSource clock;
     private final long startedMillis;
@@ -63,7 +70,7 @@ public final class EventArchive {
     private final AtomicLong serial = new AtomicLong();
 
     /** The incidents that are currently open on this node, keyed by problem ID. */
-    private final Map<String, Archived> open = new HashMap<>();
+    private final Map<String, Open> open = new HashMap<>();
 
     /** The merged entries of all nodes, newest first. */
     private volatile List<Archived> entries = List.of();
@@ -92,7 +99,7 @@ public final class EventArchive {
         this.store = new ReportStore(directory, self, retention);
         for (Report report : store.of(Kind.INCIDENT.text())) {
             if (report.node() == self && report.entry().open()) {
-                store.report(report.entry().ended(report.entry().until()), clock.millis());
+                store.interrupt(report, clock.millis());
             }
         }
         merge(clock.millis());
@@ -117,7 +124,21 @@ public final class EventArchive {
      * the same time, the reports are merged into one entry.
      */
     public void add(Kind kind, String id, String text, String note) {
-        put(kind.text(), kind.text() + ":" + id, clock.millis(), text, note);
+        replace(kind, id, clock.millis(), text, note);
+    }
+
+    /** Records an event, or replaces the one that has the same kind, ID and time. */
+    public void replace(Kind kind, String id, long millis, String text, String note) {
+        put(kind.text(), kind.text() + ":" + id, millis, text, note);
+    }
+
+    /** Records that this node has started, running the given version. */
+    public void started(String version) {
+        add(Kind.CLUSTER, Past.started(self), "version " + version);
+    }
+
+    public void stopped() {
+        add(Kind.CLUSTER, Past.stopped(self), "");
     }
 
     void put(String kind, String id, long millis, String text, String note) {
@@ -125,7 +146,7 @@ public final class EventArchive {
         var entry =
                 new Archived(
                         id, kind, millis, millis, false, "", shown(text), shown(note), 0, 0, nodes);
-        store.report(entry, clock.millis());
+        store.report(entry, List.of(), clock.millis());
     }
 
     /**
@@ -141,34 +162,47 @@ public final class EventArchive {
      * Records this node's current problems as open incidents, and closes the incidents whose
      * problems are no longer in the list.
      */
-    public void problems(List<EventBody.Alert> problems) {
+    public void problems(List<Ongoing> problems) {
         long now = clock.millis();
-        Map<String, Archived> over = new HashMap<>(open);
-        for (EventBody.Alert problem : problems) {
-            Archived last = over.remove(problem.id());
-            Archived next =
-                    new Archived(
-                            problem.id(),
-                            Kind.INCIDENT.text(),
-                            last == null ? problem.since() : last.since(),
-                            now,
-                            true,
-                            problem.severity(),
-                            shown(problem.message()),
-                            shown(problem.hint()),
-                            problem.count(),
-                            problem.id().equals("visitor-errors") ? problem.count() : 0,
-                            List.of(self));
-            if (last != null) {
-                next = Entries.union(last.withCounts(0, 0), next);
-            }
-            open.put(problem.id(), next);
-            if (last == null || now / CONFIRM_MILLIS != last.until() / CONFIRM_MILLIS) {
-                store.report(next, now);
+        Map<String, Open> over = new HashMap<>(open);
+        for (Ongoing problem : problems) {
+            Open last = over.remove(problem.alert.id());
+            Open next = continued(last, problem, now);
+            open.put(problem.alert.id(), next);
+            if (last == null || now / CONFIRM_MILLIS != last.entry.until() / CONFIRM_MILLIS) {
+                store.report(next.entry, next.course, now);
             }
         }
-        over.forEach((id, last) -> store.report(last.ended(Math.max(now, last.until())), now));
+        for (Open last : over.values()) {
+            Archived ended = last.entry.ended(Math.max(now, last.entry.until()));
+            long stale = last.course.getLast().stale();
+            var end = new Course.Point(ended.until(), ended.count(), ended.errors(), stale);
+            store.report(ended, Course.extended(last.course, end), now);
+        }
         open.keySet().removeAll(over.keySet());
+    }
+
+    private Open continued(@Nullable Open last, Ongoing problem, long now) {
+        EventBody.Alert alert = problem.alert;
+        var entry =
+                new Archived(
+                        alert.id(),
+                        Kind.INCIDENT.text(),
+                        last == null ? alert.since() : last.entry.since(),
+                        now,
+                        true,
+                        alert.severity(),
+                        shown(alert.message()),
+                        shown(alert.hint()),
+                        alert.count(),
+                        problem.errors,
+                        List.of(self));
+        var point = new Course.Point(now, alert.count(), problem.errors, problem.stale);
+        return last == null
+                ? new Open(entry, List.of(point))
+                : new Open(
+                        Entries.union(last.entry.withCounts(0, 0), entry),
+                        Course.extended(last.course, point));
     }
 
     /**
@@ -230,14 +264,14 @@ public final class EventArchive {
     /**
      * The response body of {@code /admin/events}.
      *
-     * @param events the matching entries, newest first
-     * @param more whether older matches were omitted because of the limit
+     * @param events the matching entries, by default newest first
+     * @param more whether further matches were omitted because of the limit
      */
     public record Page(List<Archived> events, boolean more) {}
 
     /**
      * Returns the entries that match the query parameters {@code from}, {@code to}, {@code kinds}
-     * and {@code q}, up to the requested {@code limit}.
+     * and {@code q}, up to the requested {@code limit}, in the requested {@code order}.
      *
      * @throws RequestException if a parameter is invalid
      */
@@ -255,13 +289,24 @@ public final class EventArchive {
                             + String.join(", ", known)
                             + ".");
         }
+        boolean isOldestFirst = query.choice("order", Map.of("newest", false, "oldest", true), "newest");
         List<Archived> found =
-                entries.stream()
+                (isOldestFirst ? entries.reversed() : entries).stream()
                         .filter(each -> each.since() <= to && Entries.reaches(each, from))
                         .filter(each -> kinds.contains(each.kind()))
-                        .filter(each -> each.text().toLowerCase(Locale.ROOT).contains(text))
+                        .filter(each -> (each.text() + " " + each.note()).toLowerCase(Locale.ROOT).contains(text))
                         .limit(limit + 1L)
                         .toList();
         return new Page(found.subList(0, Math.min(limit, found.size())), found.size() > limit);
+    }
+
+    /**
+     * Returns what is known about the period between the query parameters {@code from} and {@code
+     * to}.
+     *
+     * @throws RequestException if a parameter is invalid
+     */
+    public Past past(Query query) throws RequestException {
+        return Past.between(query.number("from", 0), query.number("to", Long.MAX_VALUE), store, self);
     }
 }

@@ -1,5 +1,7 @@
 package io.neurocache.neurod.monitoring.events.archive;
 
+import java.util.List;
+import io.neurocache.raft.wire.Default;
 import io.neurocache.base.Check;
 import io.neurocache.neurod.monitoring.events.journal.EventBody.Archived;
 import java.util.Comparator;
@@ -10,8 +12,10 @@ import java.util.Comparator;
  * @param revision a number that increases with every report from the reporting node. A report
  *     replaces any lower revision that has the same entry ID and start time.
  * @param entry the reported entry, whose node list contains only the reporting node
+ * @param course how the counts of an incident grew. It is empty in the reports of earlier releases.
+ * @param interrupted whether the node ended while the incident was open
  */
-public record Report(long revision, Archived entry) {
+public record Report(long revision, Archived entry, @Default List<Course.Point> course, @Default boolean interrupted) {
     /** Orders reports oldest first. Different revisions of the same report compare as equal. */
     static final Comparator<Report> ORDER =
             Comparator.comparingLong((Report each) -> each.entry.since())

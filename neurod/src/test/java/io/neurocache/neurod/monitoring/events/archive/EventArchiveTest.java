@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Random;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive.Kind;
@@ -74,12 +75,83 @@ class EventArchiveTest {
                         "It fails.",
                         "Look.",
                         207,
-                        56,
+                        207,
                         List.of(1, 2, 3));
         for (int id = 1; id <= 3; id++) {
             assertEquals(List.of(expected), nodes.find(id, ""));
         }
         assertEquals(expected, nodes.published.getLast());
+    }
+
+    @Test
+    void eachOriginKeepsItsOwnErrors() throws Exception {
+        nodes.begin(ORIGIN, 160, 1);
+        nodes.begin("origin-failing:http://quiet", 1, 1);
+        nodes.begin("visitor-errors", 161, 1);
+        nodes.run(5);
+        assertThat(nodes.find(2, "")).extracting(Archived::errors).containsExactlyInAnyOrder(160L, 1L);
+    }
+
+    @Test
+    void anOutageOfAnEarlierReleaseKeepsItsErrorsAndHasNoCourse() throws Exception {
+        String line =
+                """
+                {"revision":1,"entry":{"id":"%s","kind":"incident","since":%d,"until":%<d,"open":false,\
+                "severity":"error","text":"It fails.","note":"","count":9,"errors":%d,"nodes":[1]}}
+                """;
+        Files.writeString(file(1), line.formatted(ORIGIN, START, 0) + line.formatted("visitor-errors", START, 7));
+        nodes.start(1);
+        assertThat(nodes.find(1, "")).extracting(Archived::errors).containsExactly(7L);
+        assertThat(past(1).incidents()).hasSize(2).allMatch(each -> each.course().isEmpty());
+    }
+
+    private Past past(int node) throws RequestException {
+        return nodes.of(node).past(Query.of("/admin/past"));
+    }
+
+    @Test
+    void everyNodeKnowsWhenTheErrorsOfALongIncidentHappened() throws Exception {
+        for (int second = 0; second < 300; second++) {
+            nodes.begin(ORIGIN, second < 200 ? 19 : 161, 1);
+            nodes.run(1);
+        }
+        nodes.end(ORIGIN, 1);
+        nodes.run(1);
+        nodes.start(2);
+        assertThat(past(2).incidents().getFirst().course())
+                .extracting(point -> (point.t() - START) / 1_000 + " s: " + point.count())
+                .containsExactly("1 s: 19", "200 s: 19", "201 s: 161", "301 s: 161");
+    }
+
+    @Test
+    void aCourseKeepsItsLargestBurstWithinItsLimit() {
+        List<Course.Point> course = List.of();
+        var random = new Random(1);
+        long count = 0;
+        for (int second = 0; second < 1_000; second++) {
+            count += second == 500 ? 100_000 : random.nextInt(5);
+            course = Course.extended(course, new Course.Point(second, count, 0, 0));
+        }
+        assertThat(course).hasSizeLessThanOrEqualTo(Course.MAX_POINTS).extracting(Course.Point::t).contains(0L, 499L, 500L, 999L);
+    }
+
+    @Test
+    void thePastTellsACrashFromAShutdown() throws Exception {
+        nodes.of(1).started("1");
+        nodes.begin(ORIGIN, 1, 1);
+        nodes.run(35);
+        nodes.start(1);
+        nodes.of(1).started("1");
+        nodes.run(5);
+        nodes.of(1).stopped();
+        nodes.run(5);
+        nodes.of(1).started("1");
+        assertThat(past(1).downtimes())
+                .containsExactly(
+                        new Past.Downtime(0, START, "new"),
+                        new Past.Downtime(START, START + 35_000, "killed"),
+                        new Past.Downtime(START + 40_000, START + 45_000, "stopped"));
+        assertThat(past(1).incidents().getFirst().until()).isGreaterThanOrEqualTo(START + 35_000);
     }
 
     @Test
@@ -91,8 +163,7 @@ class EventArchiveTest {
             nodes.of(1)
                     .problems(
                             List.of(
-                                    new EventBody.Alert(
-                                            ORIGIN, parts[0], "", START, 1, parts[1], "", "")));
+                                    new EventArchive.Ongoing(new EventBody.Alert(ORIGIN, parts[0], "", START, 1, parts[1], "", ""), 0, 0)));
         }
         nodes.run(1);
         assertEquals(List.of("down"), texts(1, ""));

@@ -32,7 +32,7 @@ final class Nodes {
 
     private final Path folder;
     private final Map<Integer, EventArchive> running = new TreeMap<>();
-    private final Map<Integer, Map<String, EventBody.Alert>> problems = new TreeMap<>();
+    private final Map<Integer, Map<String, EventArchive.Ongoing>> problems = new TreeMap<>();
 
     Nodes(Path folder, int count) throws IOException {
         this.folder = folder;
@@ -64,13 +64,11 @@ final class Nodes {
                 });
     }
 
+    /** Begins a problem that has caused as many errors as it has occurrences. */
     void begin(String problem, long count, int... nodes) {
+        var alert = new EventBody.Alert(problem, "error", "", now, count, "It fails.", "Look.", "");
         for (int id : nodes) {
-            problemsOf(id)
-                    .put(
-                            problem,
-                            new EventBody.Alert(
-                                    problem, "error", "", now, count, "It fails.", "Look.", ""));
+            problemsOf(id).put(problem, new EventArchive.Ongoing(alert, count, 0));
         }
     }
 
@@ -80,7 +78,7 @@ final class Nodes {
         }
     }
 
-    private Map<String, EventBody.Alert> problemsOf(int id) {
+    private Map<String, EventArchive.Ongoing> problemsOf(int id) {
         return problems.getOrDefault(id, Map.of());
     }
 
