@@ -37,6 +37,23 @@ async function openAfresh(page, node, path) {
     await page.goto(new URL(path, page.url()).href);
 }
 
+/** Writes the history of a night into the data directory of the stopped first node. */
+async function recordLastNight({ folder, nodes, origin }, midnight) {
+    const path = (name) => fileURLToPath(new URL(name, import.meta.url));
+    const { JAVA_HOME } = process.env;
+    const run = (tool, ...words) =>
+        promisify(execFile)(JAVA_HOME ? join(JAVA_HOME, "bin", tool) : tool, ["-cp", `${folder}:${path("../../target/neurocache/lib/*")}`, ...words]);
+    await run("javac", "-proc:none", "-d", folder, path("support/LastNight.java"));
+    const main = "io.neurocache.neurod.monitoring.metrics.LastNight";
+    await run("java", main, nodes[0].dataDir, String(midnight), `http://${origin.address}`);
+}
+
+/** Returns the number of requests that origins have received from these nodes. */
+async function received(nodes) {
+    const all = await Promise.all(nodes.map((node) => node.json("/metrics.json")));
+    return all.reduce((sum, { predict }) => sum + predict.received, 0);
+}
+
 test.describe("on one node", () => {
     test.use({ ownNodes: 1, timezoneId: "UTC" });
 
@@ -114,18 +131,14 @@ test.describe("on one node", () => {
     }) => {
         allowErrors(/status of 401/);
         const midnight = Math.floor((Date.now() - 7 * 3_600_000) / DAY_MS) * DAY_MS;
-        const path = (name) => fileURLToPath(new URL(name, import.meta.url));
         await cluster.kill(1);
-        await promisify(execFile)(join(process.env.JAVA_HOME ?? "/usr", "bin/java"), [
-            ...["-cp", path("../../target/neurocache/lib/*"), path("support/LastNight.java")],
-            ...[node.dataDir, String(midnight), `http://${cluster.origin.address}`],
-        ]);
+        await recordLastNight(cluster, midnight);
         await cluster.restart(1);
         const shown = page.locator("time.clock");
 
         await openAfresh(page, node, "/ui/events");
         await page.locator("[data-filter]").fill("9,000 errors");
-        await button(page, /23:55:00.*It is down/).click();
+        await button(page, /23:55:00.*It fails/).click();
         await expect(page.locator("h1")).toContainText("30 req/s, 50 % from cache.");
         await expect(page.locator("h1")).toContainText(
             "failing since 23:55, 4,500 failed fetches.",
@@ -191,8 +204,7 @@ test.describe("in a cluster", () => {
         await victim.visit("/search", { times: 7 });
         await node.visit("/search", { times: 2 });
         await expect(page.getByTestId("received")).toHaveText(String(cluster.origin.requests));
-        const own = (await node.json("/metrics.json")).predict.received;
-        expect(own).toBeLessThan(cluster.origin.requests);
+        expect(await received([victim])).toBeGreaterThan(0);
 
         cluster.origin.stop();
         await victim.visit("/search", { times: 30 });
@@ -201,7 +213,7 @@ test.describe("in a cluster", () => {
         await expect(
             page.getByText("These numbers exclude n3, which did not respond."),
         ).toBeVisible();
-        await expect(page.getByTestId("received")).toHaveText(String(own));
+        await expect(page.getByTestId("received")).toHaveText(String(await received(cluster.nodes.slice(0, 2))));
 
         await test.step("a moment that is still loading claims nothing", async () => {
             const { promise, resolve } = Promise.withResolvers();
@@ -215,7 +227,7 @@ test.describe("in a cluster", () => {
             resolve();
             await expect(page.getByTestId("past")).toContainText(/Paused at .*, \d+\s(s|min) ago/);
             await expect(card(page, cluster.origin)).toContainText(
-                "Seen by n3. Visitors got 30 errors",
+                /Seen by [n\d, ]*n3[n\d, ]*\. Visitors got 30 errors/,
             );
             await page.unrouteAll();
         });

@@ -648,7 +648,9 @@ class NodeCommandsIT {
                 """,
                 out.toString(UTF_8));
         assertThat(err.toString(UTF_8)).contains("n2 is missing from this report");
-        pages.put("/admin/prediction", report.formatted(",\"hit_ratio\":0.861,\"hit_ratio_lru\":0.8"));
+        pages.put(
+                "/admin/prediction",
+                report.formatted(",\"hit_ratio\":0.861,\"hit_ratio_lru\":0.8"));
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("ppo       86.1  80.0");
         pages.put("/admin/prediction", report.formatted("").replace("true", "false"));
@@ -660,7 +662,7 @@ class NodeCommandsIT {
     @Test
     void predictionStatusBeginsWithTheWarmPages() {
         pages.put(
-"/admin/prediction",
+                "/admin/prediction",
                 """
                 {"spent_seconds":{},"nodes":[{"prefetching":true}],
                 "total":{"pages":480,"warm_pages":390,"mechanisms":{},"all":{},"forecasts":{}}}

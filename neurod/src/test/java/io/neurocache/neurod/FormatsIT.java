@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Crc32c;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.edge.testing.Await;
@@ -249,7 +249,12 @@ final class FormatsIT {
     private static void assertMetricsHistory(MetricsHistory history, Contents contents)
             throws Exception {
         long end = (contents.seconds() + 600) * 1_000;
-        JsonNode json = JsonMapper.shared().readTree(AdminJson.write(history.period(MetricsHistory.Range.of(Query.of("/"), end), end)));
+        JsonNode json =
+                JsonMapper.shared()
+                        .readTree(
+                                AdminJson.write(
+                                        history.period(
+                                                MetricsHistory.Range.of(Query.of("/"), end), end)));
         assertEquals("outcomes.hit", json.at("/columns/0").asString());
         long hits =
                 json.at("/nodes/0/points")

@@ -7,7 +7,6 @@ import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.cluster.admin.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.FindingText;

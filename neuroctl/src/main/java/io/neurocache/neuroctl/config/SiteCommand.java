@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.base.HostNames;
 import io.neurocache.cluster.admin.AdminReply;
-import io.neurocache.neuroctl.command.Action;
 import io.neurocache.cluster.admin.CachedShare;
+import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.FindingText;
@@ -92,11 +92,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
                     traffic.sites().stream()
                             .flatMap(site ->
                                     site.hosts().stream()
-                                            .map(host ->
-                                                    new Row(
-                                                            host,
-                                                            site.pages(),
-                                                            site.share())))
+                                            .map(host -> new Row(host, site.pages(), site.share())))
                             .sorted(Comparator.comparing(row -> row.site.host()))
                             .toList();
             io.list(

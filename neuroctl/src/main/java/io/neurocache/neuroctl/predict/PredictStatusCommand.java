@@ -1,32 +1,20 @@
 package io.neurocache.neuroctl.predict;
 
-import org.jspecify.annotations.Nullable;
 import io.neurocache.cluster.admin.PredictionReport;
+import io.neurocache.cluster.admin.PredictionReport.Checked;
 import io.neurocache.cluster.admin.PredictionReport.Node;
 import io.neurocache.cluster.admin.PredictionReport.Totals;
-import io.neurocache.cluster.admin.PredictionReport.Checked;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
-import io.neurocache.neuroctl.command.CommandException;
-import io.neurocache.neuroctl.command.EdgeClient;
-import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
-import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import tools.jackson.databind.JsonNode;
 
-/**
- * The {@code predict status} command, which shows the benefit and
- * cost of prefetching.
- */
+/** The {@code predict status} command, which shows the benefit and cost of prefetching. */
 @Command(
         name = "predict status",
         header = "Show what prediction saves and costs, and how well its models do.",
@@ -57,7 +45,8 @@ public final class PredictStatusCommand implements Action {
         out.line("Since the nodes started:");
         out.table("MECHANISM,WAITS_AVOIDED,ORIGIN_REQUESTS", rows(total), row -> row);
         if (total.copiedBytes() > 0) {
-            out.line("Zones have copied " + Output.size(total.copiedBytes()) + " from other nodes.");
+            out.line(
+                    "Zones have copied " + Output.size(total.copiedBytes()) + " from other nodes.");
         }
         var forecasts =
                 total.forecasts().entrySet().stream()
@@ -95,8 +84,9 @@ public final class PredictStatusCommand implements Action {
 
     private static List<List<?>> rows(Totals total) {
         List<List<?>> rows = new ArrayList<>();
-        total.mechanisms().forEach((name, gain) ->
-                rows.add(List.of(name, gain.waitsAvoided(), gain.originRequests())));
+        total.mechanisms()
+                .forEach((name, gain) ->
+                        rows.add(List.of(name, gain.waitsAvoided(), gain.originRequests())));
         rows.add(List.of("(visitors)", "-", total.receivedForVisitors()));
         rows.add(List.of("(polls)", "-", total.receivedForPolls()));
         rows.add(List.of("(other)", "-", total.receivedForOthers()));

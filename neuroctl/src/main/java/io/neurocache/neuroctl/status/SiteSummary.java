@@ -3,7 +3,6 @@ package io.neurocache.neuroctl.status;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.BodySavings;
-import io.neurocache.cluster.admin.CachedShare;
 import io.neurocache.neuroctl.command.Output;
 import java.util.ArrayList;
 import java.util.List;

@@ -40,7 +40,8 @@ record HistoryApi(NodeMetrics metrics, RelayApi relay) {
             throws InterruptedException {
         String path =
                 "/metrics/history?local=true&from=%d&to=%d&step=%d"
-                        .formatted(range.fromSecond() * 1_000, range.toSecond() * 1_000, own.step());
+                        .formatted(
+                                range.fromSecond() * 1_000, range.toSecond() * 1_000, own.step());
         SortedMap<Integer, Callable<Map.Entry<Integer, HistoryPeriod>>> calls = new TreeMap<>();
         for (Reply.Member peer : metrics.parts().events().members()) {
             calls.put(

@@ -318,7 +318,8 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/prediction" -> {
                 requireMethod(exchange, "GET", "GET, HEAD");
                 throwIfDenied(accessControl.check(LoopbackRight.METRICS, exchange.request()));
-                searches.json(exchange, Query.of(exchange.request().target()), predictionApi::report);
+                searches.json(
+                        exchange, Query.of(exchange.request().target()), predictionApi::report);
             }
             case "/admin/annotations" ->
                     post(exchange, Scope.PURGE, body -> annotate(exchange, body));
@@ -407,9 +408,12 @@ public final class OperatorHandler implements ExchangeHandler {
      */
     private void sendHistory(Exchange exchange, History body) throws RequestException {
         Query query = read(exchange);
-        (query.text("local").equals("true") ? ownPast : past).start(
-                exchange,
-                () -> EncodedBody.of(exchange, body.of(query)).send(exchange, Responses.JSON));
+        (query.text("local").equals("true") ? ownPast : past)
+                .start(
+                        exchange,
+                        () ->
+                                EncodedBody.of(exchange, body.of(query))
+                                        .send(exchange, Responses.JSON));
     }
 
     private static void requireMethod(Exchange exchange, String suggested, String allowed)

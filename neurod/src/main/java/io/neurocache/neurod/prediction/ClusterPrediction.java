@@ -38,7 +38,10 @@ public final class ClusterPrediction {
         Map<String, Gain> mechanisms =
                 byLabel(
                         "waits_avoided",
-                        name -> new Gain((long) sum("waits_avoided", name), (long) sum("spent", name)));
+                        name ->
+                                new Gain(
+                                        (long) sum("waits_avoided", name),
+                                        (long) sum("spent", name)));
         var all =
                 new Gain(
                         mechanisms.values().stream().mapToLong(Gain::waitsAvoided).sum(),
@@ -65,7 +68,11 @@ public final class ClusterPrediction {
         return checked == 0
                 ? new Checked(0, 0, 0, null, null)
                 : new Checked(
-                        (long) checked, expected, (long) visited, expected / checked, visited / checked);
+                        (long) checked,
+                        expected,
+                        (long) visited,
+                        expected / checked,
+                        visited / checked);
     }
 
     /** Computes a value for each label that a metric has on any node. */

@@ -2,7 +2,6 @@ package io.neurocache.neurod.traffic;
 
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.neurod.traffic.SampledRequest.Kind;

@@ -20,6 +20,8 @@ final class ReportedObstacle extends StdConverter<JsonNode, Obstacle> {
     @Override
     public Obstacle convert(JsonNode obstacle) {
         Reason kind = REASONS.get(obstacle.path("kind").asString(""));
-        return kind == null ? Obstacle.NONE : new Obstacle(kind, obstacle.path("name").asString(""));
+        return kind == null
+                ? Obstacle.NONE
+                : new Obstacle(kind, obstacle.path("name").asString(""));
     }
 }

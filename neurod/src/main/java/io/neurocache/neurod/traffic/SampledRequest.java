@@ -2,7 +2,6 @@ package io.neurocache.neurod.traffic;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import tools.jackson.databind.annotation.JsonDeserialize;
 import io.netty.util.NetUtil;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Credentials;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * A request that {@link TrafficSampler} has selected for its sample. Its strings are printable

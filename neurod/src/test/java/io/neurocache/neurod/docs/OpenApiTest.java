@@ -2,10 +2,10 @@ package io.neurocache.neurod.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.lang.reflect.Method;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -170,7 +170,8 @@ class OpenApiTest {
             JsonProperty property = derived.getAnnotation(JsonProperty.class);
             if (property != null && property.access() == JsonProperty.Access.READ_ONLY) {
                 object.withArray("required").add(derived.getName());
-                object.withObject("properties").set(derived.getName(), schema(derived.getGenericReturnType()));
+                object.withObject("properties")
+                        .set(derived.getName(), schema(derived.getGenericReturnType()));
             }
         }
     }

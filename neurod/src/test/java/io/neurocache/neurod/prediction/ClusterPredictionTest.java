@@ -23,26 +23,31 @@ class ClusterPredictionTest {
                 "received":100,"received_for_visitors":70,"received_for_polls":2,
                 "forecasts_checked":{"0-20":0,"20-40":%d},"forecasts_expected":{"20-40":%d},
                 "forecasts_visited":{"20-40":%d}}}
-                """;
-        return AdminJson.read(metrics.formatted(id, evictions, checked, expected, visited), JsonNode.class);
+                """
+.formatted(id, evictions, checked, expected, visited);
+        return AdminJson.read(metrics, JsonNode.class);
     }
 
     private static PredictionReport report() throws IOException {
-        return ClusterPrediction.of(List.of(node(1, 0, 10, 3, 10), node(3, 1, 90, 22, 20)), List.of(2));
+        return ClusterPrediction.of(
+                List.of(node(1, 0, 10, 3, 10), node(3, 1, 90, 22, 20)), List.of(2));
     }
 
     @Test
     void theRowsAddUpToWhatTheOriginsReceived() throws IOException {
         PredictionReport.Totals total = report().total();
-        assertThat(total.mechanisms()).isEqualTo(Map.of("refresh", new Gain(20, 40), "stale", new Gain(10, 8)));
+        assertThat(total.mechanisms())
+                .isEqualTo(Map.of("refresh", new Gain(20, 40), "stale", new Gain(10, 8)));
         assertThat(total.all()).isEqualTo(new Gain(30, 48));
-        assertThat(List.of(total.received(), total.receivedForOthers(), total.warmPages())).containsExactly(200L, 8L, 16L);
+        assertThat(List.of(total.received(), total.receivedForOthers(), total.warmPages()))
+                .containsExactly(200L, 8L, 16L);
     }
 
     @Test
     void forecastsAreWeightedByTheirNumber() throws IOException {
         assertThat(report().total().forecasts().values())
-                .containsExactly(new Checked(0, 0, 0, null, null), new Checked(100, 25, 30, 0.25, 0.3));
+                .containsExactly(
+                        new Checked(0, 0, 0, null, null), new Checked(100, 25, 30, 0.25, 0.3));
     }
 
     @Test
@@ -53,6 +58,8 @@ class ClusterPredictionTest {
 
     @Test
     void policiesAreComparedOnlyAfterAnEviction() throws IOException {
-        assertThat(report().nodes()).extracting(each -> each.node() + " " + each.hitRatio()).containsExactly("n1 null", "n3 0.5");
+        assertThat(report().nodes())
+                .extracting(each -> each.node() + " " + each.hitRatio())
+                .containsExactly("n1 null", "n3 0.5");
     }
 }

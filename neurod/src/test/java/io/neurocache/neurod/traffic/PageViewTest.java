@@ -71,9 +71,9 @@ class PageViewTest {
                         Unobserved.EVICTIONS,
                         _ -> {},
                         ended -> {
- views.add(PageView.of(ended));
- sampler.responseEnded(ended);
-});
+                            views.add(PageView.of(ended));
+                            sampler.responseEnded(ended);
+                        });
         node = VirtualEdge.startObserved(folder, EdgeRig.routes(origin.address()), observers);
     }
 
@@ -105,7 +105,9 @@ class PageViewTest {
         visit();
         assertThat(views).containsExactly(CACHED);
         sampler.drain((_, _) -> {});
-        assertThat(sampler.total()).extracting(SiteCounts::cached, SiteCounts::misses).containsExactly(1L, 0L);
+        assertThat(sampler.total())
+                .extracting(SiteCounts::cached, SiteCounts::misses)
+                .containsExactly(1L, 0L);
     }
 
     @Test
@@ -114,9 +116,12 @@ class PageViewTest {
         Traffic own = sampler.read("", TrafficSampler.Window.MINUTES, 10);
         String json = AdminJson.write(own);
         assertThat(AdminJson.read(json, Traffic.class)).isEqualTo(own);
-        String older = json.replaceAll("(\"obstacle\":\\{\"kind\":\")\\w+", "$1COOKIE_AND_RESPONSE");
+        String older =
+                json.replaceAll("(\"obstacle\":\\{\"kind\":\")\\w+", "$1COOKIE_AND_RESPONSE");
         assertThat(older).isNotEqualTo(json);
-        assertThat(AdminJson.read(older, Traffic.class).requests()).extracting(SampledRequest::pageView).containsExactly(WAITED);
+        assertThat(AdminJson.read(older, Traffic.class).requests())
+                .extracting(SampledRequest::pageView)
+                .containsExactly(WAITED);
     }
 
     @Test

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 final class ArchiveWriter {
     /**
      * The maximum number of purges per minute that are recorded individually for each target type.
-     * Additional purges share a single entry, which counts and lists them, so that a flood of purges does not
-     * push older entries out of the archive.
+     * Additional purges share a single entry, which counts and lists them, so that a flood of
+     * purges does not push older entries out of the archive.
      */
     static final int PURGES_PER_MINUTE = 20;
 
@@ -128,7 +128,9 @@ final class ArchiveWriter {
         }
     }
 
-    /** Updates the entry that the additional purges of this minute share. Call this every second. */
+    /**
+     * Updates the entry that the additional purges of this minute share. Call this every second.
+     */
     synchronized void flush() {
         if (more > moreRecorded) {
             moreRecorded = more;

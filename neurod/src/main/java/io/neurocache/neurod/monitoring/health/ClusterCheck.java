@@ -58,9 +58,11 @@ final class ClusterCheck {
             findings.add(
                     Kind.REPAIRING.of(
                             !status.hasLeader()
-                                    ? self + "'s Raft data is corrupt or was restored from a"
-                                          + " copy. It cannot be repaired until there is a leader."
-                                    : self + "'s Raft data is corrupt or was restored from a"
+                                    ? self
+                                            + "'s Raft data is corrupt or was restored from a copy."
+                                            + " It cannot be repaired until there is a leader."
+                                    : self
+                                            + "'s Raft data is corrupt or was restored from a"
                                             + " copy. The leader is repairing it.",
                             "Start all voters and check the disk. If there is still no leader,"
                                     + " restore a snapshot: neuroctl snapshot restore --help"));
@@ -83,7 +85,8 @@ final class ClusterCheck {
         } else if (!status.hasLeader() && status.last() == 0) {
             findings.add(
                     Kind.NO_LEADER.of(
-                            self + " cannot serve sites until it has received the cluster's"
+                            self
+                                    + " cannot serve sites until it has received the cluster's"
                                     + " state.",
                             "If the cluster is new, start all voters in nodes.yaml. Otherwise add"
                                     + " that node: neuroctl cluster add --help"));
@@ -97,7 +100,8 @@ final class ClusterCheck {
         } else if (cluster.lostForNanos() > 0) {
             findings.add(
                     Kind.LEASE_LOST.of(
-                            self + " has lost its lease. It cannot serve uploaded objects and"
+                            self
+                                    + " has lost its lease. It cannot serve uploaded objects and"
                                     + " will serve cached pages only for as long as"
                                     + " stale-when-partitioned allows.",
                             status.leader() == status.node()
@@ -227,9 +231,12 @@ final class ClusterCheck {
         boolean isOnlyMember =
                 expectsPeers && status.role().equals("leader") && status.peers().isEmpty();
         if (isOnlyMember) {
-            findings.add(Kind.ONLY_MEMBER.of(
- "n%d is the only member of its cluster, but nodes.yaml lists others. Purges and key-value writes do not reach those nodes.".formatted(status.node()),
- "Choose one node whose data you want to keep. Start the other nodes with empty data directories and \"role: joins\", then add them with neuroctl cluster add. To run n%d alone, remove the others from nodes.yaml and restart it.".formatted(status.node())));
+            findings.add(
+                    Kind.ONLY_MEMBER.of(
+                            "n%d is the only member of its cluster, but nodes.yaml lists others. Purges and key-value writes do not reach those nodes."
+                                    .formatted(status.node()),
+                            "Choose one node whose data you want to keep. Start the other nodes with empty data directories and \"role: joins\", then add them with neuroctl cluster add. To run n%d alone, remove the others from nodes.yaml and restart it."
+                                    .formatted(status.node())));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.neurocache.neurod.monitoring.health;
 
-import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.edge.model.config.Units;
+import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
 
 /**

@@ -77,8 +77,8 @@ final class ProblemTracker {
                     finding.subject(),
                     sinceMillis,
                     Math.max(1, count),
- effect.errors(),
- effect.stale(),
+                    effect.errors(),
+                    effect.stale(),
                     finding.message(),
                     finding.hint(),
                     finding.setting());

@@ -25,7 +25,8 @@ final class RecoveryFindings {
     /** Returns the finding of a node that has learned that the cluster was recovered without it. */
     static Finding leftBehind(int self) {
         return Finding.Kind.LEFT_BEHIND.of(
-                "n%d was left out when the cluster was recovered, so it is not serving anything from its cache.".formatted(self),
+                "n%d was left out when the cluster was recovered, so it is not serving anything from its cache."
+                        .formatted(self),
                 "Take that node out of the load balancer. " + REJOIN);
     }
 

@@ -1,7 +1,5 @@
 package io.neurocache.neurod.monitoring.health;
 
-import java.util.Objects;
-import java.util.function.Function;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginClock;
@@ -30,7 +28,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +123,11 @@ final class TrafficCheck {
                         ofPages.stream().map(Finding::id).noneMatch(refusal.id()::equals))
                 .forEach(findings::add);
         floods.run(findings, ended);
-        origins(findings, ended, refusals, origin -> VisitorEffect.of(origin, edge.routes(), before, traffic));
+        origins(
+                findings,
+                ended,
+                refusals,
+                origin -> VisitorEffect.of(origin, edge.routes(), before, traffic));
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
@@ -253,7 +257,8 @@ final class TrafficCheck {
             findings.add(
                     Kind.VISITOR_ERRORS
                             .of("Visitors are getting errors.", hint + changeHint)
-                            .times(clientErrors.latest()).causing(new VisitorEffect(clientErrors.latest(), 0)));
+                            .times(clientErrors.latest())
+                            .causing(new VisitorEffect(clientErrors.latest(), 0)));
         }
     }
 
@@ -270,7 +275,10 @@ final class TrafficCheck {
     }
 
     private void origins(
-            List<Finding> findings, Set<String> ended, List<OriginRefusals.Refusal> refusals, Function<OriginAddress, VisitorEffect> effect) {
+            List<Finding> findings,
+            Set<String> ended,
+            List<OriginRefusals.Refusal> refusals,
+            Function<OriginAddress, VisitorEffect> effect) {
         Routes routes = edge.routes();
         Set<OriginAddress> active = routes.origins();
         originErrors.keySet().retainAll(active);
@@ -304,7 +312,8 @@ final class TrafficCheck {
                 Finding failing =
                         Kind.ORIGIN_FAILING
                                 .about(address.toString(), message, HINT)
-                                .times(recent.latest()).causing(effect.apply(address));
+                                .times(recent.latest())
+                                .causing(effect.apply(address));
                 findings.add(canFailOver(routes, address) ? failing.as(Severity.WARNING) : failing);
             }
         }

@@ -103,7 +103,8 @@ public record HistoryPeriod(
                         List.copyOf(origins.values())));
     }
 
-    private static List<long[]> joined(List<long[]> known, List<long[]> more, LongPredicate isUsed) {
+    private static List<long[]> joined(
+            List<long[]> known, List<long[]> more, LongPredicate isUsed) {
         List<long[]> points = new ArrayList<>(known);
         more.stream().filter(point -> isUsed.test(point[0])).forEach(points::add);
         points.sort(Comparator.comparingLong(point -> point[0]));

@@ -1,14 +1,12 @@
 package io.neurocache.neurod.monitoring.metrics;
 
-import io.neurocache.neurod.monitoring.metrics.HistoryPeriod.NodePoints;
-import io.neurocache.neurod.monitoring.metrics.HistoryPeriod.OriginPoints;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.neurod.monitoring.metrics.HistoryPeriod.NodePoints;
+import io.neurocache.neurod.monitoring.metrics.HistoryPeriod.OriginPoints;
 import io.neurocache.neurod.monitoring.metrics.HistoryRows.Resolution;
-import io.neurocache.raft.wire.JsonRecords;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -335,7 +333,9 @@ public final class MetricsHistory {
             long to = query.number("to", nowMillis) / 1_000;
             long from = query.number("from", Math.max(0, to * 1_000 - DEFAULT_MILLIS)) / 1_000;
             return new Range(
-                    from, Math.min(to, nowMillis / 1_000), query.count("step", 1, MAX_STEP_SECONDS));
+                    from,
+                    Math.min(to, nowMillis / 1_000),
+                    query.count("step", 1, MAX_STEP_SECONDS));
         }
     }
 

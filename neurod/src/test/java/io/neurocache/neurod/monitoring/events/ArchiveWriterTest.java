@@ -3,9 +3,9 @@ package io.neurocache.neurod.monitoring.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.neurod.common.http.Query;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.Purge.Target;
+import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
 import java.io.IOException;

@@ -112,8 +112,8 @@ class NodeEventsTest {
                             "http://a",
                             1,
                             2,
- 0,
- 0,
+                            0,
+                            0,
                             "it fails: \"<b>\"",
                             "",
                             "");

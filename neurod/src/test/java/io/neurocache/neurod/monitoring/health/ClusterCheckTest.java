@@ -74,6 +74,19 @@ class ClusterCheckTest {
                 findings(NodeStatus.REMOVED, 0, 9, List.of(1)).stream().map(Finding::id).toList());
     }
 
+    /** The dashboard and the archive show a problem beside those of other nodes. */
+    @ParameterizedTest
+    @CsvSource({
+        "leader, 2, 9",
+        "removed, 0, 9",
+        "lostDisk, 0, 9",
+        "repairing, 1, 9",
+        "follower, 0, 0"
+    })
+    void aNodeNamesItselfInItsOwnProblems(String role, int leader, long last) {
+        assertThat(findings(role, leader, last, List.of()).getFirst().message()).startsWith("n2");
+    }
+
     @Test
     void corruptDataIsNotReplacedWithoutALeader() {
         String message = findings(NodeStatus.REPAIRING, 0, 9, List.of()).getFirst().message();

@@ -24,7 +24,15 @@ class ProblemTrackerTest {
     }
 
     private static Finding origin(int errors, String message) {
-        return new Finding(Kind.ORIGIN_FAILING, Severity.ERROR, ORIGIN, errors, message, "", "", VisitorEffect.NONE);
+        return new Finding(
+                Kind.ORIGIN_FAILING,
+                Severity.ERROR,
+                ORIGIN,
+                errors,
+                message,
+                "",
+                "",
+                VisitorEffect.NONE);
     }
 
     @Test
@@ -88,8 +96,25 @@ class ProblemTrackerTest {
     @Test
     void sortsBySeverity() {
         Finding dropped =
-                new Finding(Kind.ACCESS_LOG_DROPPING, Severity.WARNING, "", 1, "a", "", "", VisitorEffect.NONE);
-        Finding errors = new Finding(Kind.VISITOR_ERRORS, Severity.ERROR, "", 1, "b", "", "", VisitorEffect.NONE);
+                new Finding(
+                        Kind.ACCESS_LOG_DROPPING,
+                        Severity.WARNING,
+                        "",
+                        1,
+                        "a",
+                        "",
+                        "",
+                        VisitorEffect.NONE);
+        Finding errors =
+                new Finding(
+                        Kind.VISITOR_ERRORS,
+                        Severity.ERROR,
+                        "",
+                        1,
+                        "b",
+                        "",
+                        "",
+                        VisitorEffect.NONE);
         update(dropped);
         update(dropped, errors);
         update(dropped, errors);

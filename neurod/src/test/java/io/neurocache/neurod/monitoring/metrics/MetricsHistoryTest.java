@@ -1,15 +1,14 @@
 package io.neurocache.neurod.monitoring.metrics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.cluster.admin.AdminJson;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.json.JsonReader;
@@ -59,7 +58,8 @@ class MetricsHistoryTest {
 
     private static HistoryPeriod recorded(MetricsHistory history, String query) throws Exception {
         long end = (START + 600) * 1_000;
-        return history.period(MetricsHistory.Range.of(Query.of("/metrics/history?" + query), end), end);
+        return history.period(
+                MetricsHistory.Range.of(Query.of("/metrics/history?" + query), end), end);
     }
 
     /** Returns the first column of the points of a node or an origin. */
@@ -114,14 +114,19 @@ class MetricsHistoryTest {
             peer.add(1, START + i, now, Map.of(ORIGIN, Arrays.copyOf(calls, 2)));
         }
         String query = period(START, START + 39, 10);
-        HistoryPeriod theirs = AdminJson.read(AdminJson.write(recorded(peer, query)), HistoryPeriod.class);
+        HistoryPeriod theirs =
+                AdminJson.read(AdminJson.write(recorded(peer, query)), HistoryPeriod.class);
         assertThat(recorded(own, query).hasGaps(1, START, START + 39)).isTrue();
         assertThat(theirs.hasGaps(2, START, START + 39)).isFalse();
 
         HistoryPeriod filled = recorded(own, query).filledFrom(1, Map.of(2, theirs), List.of(3));
         var first = filled.nodes().getFirst();
-        assertThat(first.points()).extracting(point -> point[1]).containsExactly(50L, 50L, 50L, 50L);
-        assertThat(first.origins().getFirst().points()).extracting(point -> point[1]).containsExactly(50L, 50L, 50L, 50L);
+        assertThat(first.points())
+                .extracting(point -> point[1])
+                .containsExactly(50L, 50L, 50L, 50L);
+        assertThat(first.origins().getFirst().points())
+                .extracting(point -> point[1])
+                .containsExactly(50L, 50L, 50L, 50L);
         assertThat(filled.missingNodes()).containsExactly(3);
     }
 

@@ -16,13 +16,15 @@ class CachedShareTest {
     }
 
     private static AdminReply.Traffic traffic(String... sites) throws IOException {
-        return AdminJson.read("{\"sites\":[" + String.join(",", sites) + "]}", AdminReply.Traffic.class);
+        return AdminJson.read(
+                "{\"sites\":[" + String.join(",", sites) + "]}", AdminReply.Traffic.class);
     }
 
     @Test
     void countsThePageViewsOfAllSitesWhateverTheirFilesDo() throws IOException {
         assertThat(traffic(BLOG).share().cell()).isEqualTo("66 % (2 of 3 page views)");
-        assertThat(traffic(BLOG, SHOP, BUCKET).share().cell()).isEqualTo("50 % (2 of 4 page views)");
+        assertThat(traffic(BLOG, SHOP, BUCKET).share().cell())
+                .isEqualTo("50 % (2 of 4 page views)");
         assertThat(traffic(BUCKET).share().cell()).isEqualTo("90 % (9 of 10 requests)");
     }
 
@@ -35,7 +37,10 @@ class CachedShareTest {
     @Test
     void isPartOfTheResponse() throws IOException {
         String json = AdminJson.write(traffic(BLOG));
-        assertThat(json).contains("\"share\":{\"cached\":2,\"total\":3,\"noun\":\"page view\",\"percent\":66}");
+        assertThat(json)
+                .contains(
+                        "\"share\":{\"cached\":2,\"total\":3,\"noun\":\"page"
+                            + " view\",\"percent\":66}");
         assertThat(AdminJson.read(json, AdminReply.Traffic.class)).isEqualTo(traffic(BLOG));
     }
 }

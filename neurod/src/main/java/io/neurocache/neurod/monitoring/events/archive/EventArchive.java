@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.events.archive;
 
-import org.jspecify.annotations.Nullable;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The long-term history of the cluster's incidents and changes, which {@code /admin/events} serves.
@@ -289,14 +289,19 @@ public final class EventArchive {
                             + String.join(", ", known)
                             + ".");
         }
-        boolean isOldestFirst = query.choice("order", Map.of("newest", false, "oldest", true), "newest");
+        boolean isOldestFirst =
+                query.choice("order", Map.of("newest", false, "oldest", true), "newest");
         List<Archived> found =
-                (isOldestFirst ? entries.reversed() : entries).stream()
-                        .filter(each -> each.since() <= to && Entries.reaches(each, from))
-                        .filter(each -> kinds.contains(each.kind()))
-                        .filter(each -> (each.text() + " " + each.note()).toLowerCase(Locale.ROOT).contains(text))
-                        .limit(limit + 1L)
-                        .toList();
+                (isOldestFirst ? entries.reversed() : entries)
+                        .stream()
+                                .filter(each -> each.since() <= to && Entries.reaches(each, from))
+                                .filter(each -> kinds.contains(each.kind()))
+                                .filter(each ->
+                                        (each.text() + " " + each.note())
+                                                .toLowerCase(Locale.ROOT)
+                                                .contains(text))
+                                .limit(limit + 1L)
+                                .toList();
         return new Page(found.subList(0, Math.min(limit, found.size())), found.size() > limit);
     }
 
@@ -307,6 +312,7 @@ public final class EventArchive {
      * @throws RequestException if a parameter is invalid
      */
     public Past past(Query query) throws RequestException {
-        return Past.between(query.number("from", 0), query.number("to", Long.MAX_VALUE), store, self);
+        return Past.between(
+                query.number("from", 0), query.number("to", Long.MAX_VALUE), store, self);
     }
 }

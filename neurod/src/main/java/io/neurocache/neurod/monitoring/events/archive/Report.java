@@ -1,10 +1,10 @@
 package io.neurocache.neurod.monitoring.events.archive;
 
-import java.util.List;
-import io.neurocache.raft.wire.Default;
 import io.neurocache.base.Check;
 import io.neurocache.neurod.monitoring.events.journal.EventBody.Archived;
+import io.neurocache.raft.wire.Default;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * One node's record of an event or incident, before it is merged with the records of other nodes.
@@ -15,7 +15,11 @@ import java.util.Comparator;
  * @param course how the counts of an incident grew. It is empty in the reports of earlier releases.
  * @param interrupted whether the node ended while the incident was open
  */
-public record Report(long revision, Archived entry, @Default List<Course.Point> course, @Default boolean interrupted) {
+public record Report(
+        long revision,
+        Archived entry,
+        @Default List<Course.Point> course,
+        @Default boolean interrupted) {
     /** Orders reports oldest first. Different revisions of the same report compare as equal. */
     static final Comparator<Report> ORDER =
             Comparator.comparingLong((Report each) -> each.entry.since())

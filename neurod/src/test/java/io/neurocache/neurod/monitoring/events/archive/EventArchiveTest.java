@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Random;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive.Kind;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,7 +89,9 @@ class EventArchiveTest {
         nodes.begin("origin-failing:http://quiet", 1, 1);
         nodes.begin("visitor-errors", 161, 1);
         nodes.run(5);
-        assertThat(nodes.find(2, "")).extracting(Archived::errors).containsExactlyInAnyOrder(160L, 1L);
+        assertThat(nodes.find(2, ""))
+                .extracting(Archived::errors)
+                .containsExactlyInAnyOrder(160L, 1L);
     }
 
     @Test
@@ -99,7 +101,9 @@ class EventArchiveTest {
                 {"revision":1,"entry":{"id":"%s","kind":"incident","since":%d,"until":%<d,"open":false,\
                 "severity":"error","text":"It fails.","note":"","count":9,"errors":%d,"nodes":[1]}}
                 """;
-        Files.writeString(file(1), line.formatted(ORIGIN, START, 0) + line.formatted("visitor-errors", START, 7));
+        Files.writeString(
+                file(1),
+                line.formatted(ORIGIN, START, 0) + line.formatted("visitor-errors", START, 7));
         nodes.start(1);
         assertThat(nodes.find(1, "")).extracting(Archived::errors).containsExactly(7L);
         assertThat(past(1).incidents()).hasSize(2).allMatch(each -> each.course().isEmpty());
@@ -132,7 +136,10 @@ class EventArchiveTest {
             count += second == 500 ? 100_000 : random.nextInt(5);
             course = Course.extended(course, new Course.Point(second, count, 0, 0));
         }
-        assertThat(course).hasSizeLessThanOrEqualTo(Course.MAX_POINTS).extracting(Course.Point::t).contains(0L, 499L, 500L, 999L);
+        assertThat(course)
+                .hasSizeLessThanOrEqualTo(Course.MAX_POINTS)
+                .extracting(Course.Point::t)
+                .contains(0L, 499L, 500L, 999L);
     }
 
     @Test
@@ -163,7 +170,12 @@ class EventArchiveTest {
             nodes.of(1)
                     .problems(
                             List.of(
-                                    new EventArchive.Ongoing(new EventBody.Alert(ORIGIN, parts[0], "", START, 1, parts[1], "", ""), 0, 0)));
+                                    new EventArchive.Ongoing(
+                                            new EventBody.Alert(
+                                                    ORIGIN, parts[0], "", START, 1, parts[1], "",
+                                                    ""),
+                                            0,
+                                            0)));
         }
         nodes.run(1);
         assertEquals(List.of("down"), texts(1, ""));
@@ -365,6 +377,7 @@ class EventArchiveTest {
                             1,
                             1,
                             List.of(1)),
+                    List.of(),
                     nodes.now);
         }
 
