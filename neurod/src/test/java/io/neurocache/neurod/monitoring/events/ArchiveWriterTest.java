@@ -61,6 +61,7 @@ class ArchiveWriterTest {
         for (int i = 0; i < 1_000; i++) {
             purge(Target.TAGS, true, "t" + i);
         }
+        now++;
         purge(Target.ALL, true);
         now += 60_000;
         purge(Target.TAGS, true, "later");
