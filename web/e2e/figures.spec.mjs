@@ -139,9 +139,10 @@ test.describe("on one node", () => {
         await openAfresh(page, node, "/ui/events");
         await page.locator("[data-filter]").fill("9,000 errors");
         await button(page, /23:55:00.*It fails/).click();
+        // A row leads to the middle of its incident, which is half a second after midnight.
         await expect(page.locator("h1")).toContainText("30 req/s, 50 % from cache.");
         await expect(page.locator("h1")).toContainText(
-            "failing since 23:55, 4,500 failed fetches.",
+            "failing since 23:55, 4,507 failed fetches.",
         );
         await expect(page.getByTestId("past")).toContainText("in steps of 1 min");
         await page.goBack();

@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.cluster.admin.PredictionReport;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
@@ -289,6 +290,17 @@ public final class EdgeClient {
      */
     public AdminReply.Traffic lastDay() throws IOException {
         return json("/admin/traffic?window=24h&limit=1&timeout=1000", AdminReply.Traffic.class);
+    }
+
+    /**
+     * Fetches the figures of prediction. The node waits for its peers for half of this client's
+     * timeout, so that one that is down does not fail the request.
+     *
+     * @throws IOException if the request fails or is rejected
+     */
+    public PredictionReport prediction() throws IOException {
+        int millis = Math.clamp(timeoutMillis / 2, 1, MAX_HEALTH_MILLIS);
+        return json("/admin/prediction?timeout=" + millis, PredictionReport.class);
     }
 
     /**

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 public final class PredictStatusCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
-        PredictionReport report = io.edge().json("/admin/prediction", PredictionReport.class);
+        PredictionReport report = io.edge().prediction();
         for (int node : report.missingNodes()) {
             io.info("n" + node + " is missing from this report, because it did not respond");
         }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.events;
 
+import java.util.regex.Matcher;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.model.coherence.LongUrls;
@@ -34,6 +35,10 @@ final class ArchiveWriter {
 
     /** Matches the host and optional port at the start of a scheme-relative URL. */
     private static final Pattern HOST = Pattern.compile("^//([^/]*?)(:\\d+)?(?=/|$)");
+
+    /** Matches a tag that limits a purge to a site, optionally followed by the site's own tag. */
+    private static final Pattern OF_SITE =
+            Pattern.compile("neurocache-(?:host|site):([^,]+)(?:,(.+))?");
 
     private final EventArchive archive;
     private final int self;
@@ -147,6 +152,7 @@ final class ArchiveWriter {
         List<String> all =
                 purge.names().stream()
                         .map(name -> HOST.matcher(name).replaceFirst("$1"))
+                        .map(name -> purge.target() == Purge.Target.TAGS ? tagInWords(name) : name)
                         .distinct()
                         .toList();
         int left = all.size() - MAX_NAMES;
@@ -154,10 +160,18 @@ final class ArchiveWriter {
         Stream<String> shown = all.stream().limit(MAX_NAMES).map(ObjectEvents::shown);
         String names = shown.collect(Collectors.joining(", ", "", rest));
         return switch (purge.target()) {
-            case KEYS -> names;
+            case KEYS, TAGS -> names;
             case PREFIX -> names + "**";
-            case TAGS -> "tag " + names;
             case ALL -> "everything";
         };
+    }
+
+    private static String tagInWords(String tag) {
+        Matcher ofSite = OF_SITE.matcher(tag);
+        if (!ofSite.matches()) {
+            return "tag " + tag;
+        }
+        String site = ofSite.group(1).equals("default") ? "the default site" : ofSite.group(1);
+        return (ofSite.group(2) == null ? "everything" : "tag " + ofSite.group(2)) + " on " + site;
     }
 }

@@ -87,6 +87,12 @@ class ArchiveWriterTest {
     }
 
     @Test
+    void aPurgeWithinASiteNamesTheSite() {
+        purge(Target.TAGS, true, "neurocache-host:a.test,news", "neurocache-site:default");
+        assertEquals(List.of("Purged tag news on a.test, everything on the default site"), texts());
+    }
+
+    @Test
     void aPrefixThatIsPurgedAgainIsRecordedAgain() {
         purge(Target.PREFIX, true, "a/img/");
         now += 10_000;
