@@ -32,7 +32,8 @@ final class LastNight {
             counts[MetricsHistory.COLUMNS.indexOf("outcomes.error")] = errors;
             history.sample(counts, Map.of(origin, new long[] {errors, errors}), now);
             String id = "origin-failing:" + origin;
-            var alert = new EventBody.Alert(id, "error", origin, since, errors, "It fails.", "", "");
+            var alert =
+                    new EventBody.Alert(id, "error", origin, since, errors, "It fails.", "", "");
             var problem = new EventArchive.Ongoing(alert, errors, 0);
             archive.problems(isFailing ? List.of(problem) : List.of());
         }

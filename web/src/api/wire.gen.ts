@@ -598,6 +598,10 @@ export interface ArchivedLine {
      * The nodes that have reported it.
      */
     nodes: number[];
+    /**
+     * Present if the reporting node went away, so that the incident may have lasted longer.
+     */
+    interrupted?: boolean;
 }
 /**
  * Part of the slab map.

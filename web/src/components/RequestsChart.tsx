@@ -92,12 +92,13 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
     const x = scaleLinear([end - windowMs, end], [left, Math.max(left + 1, width - 2)]);
     const levels = roundTicks(Math.max(1, topOf(layers)));
     const y = scaleLinear([0, Math.max(...levels)], [HEIGHT - BOTTOM, TOP]);
-    const ticks = timeTicks(end - windowMs, end, width - left);
+    // Until the first data arrives, the chart has no time.
+    const ticks = end === 0 ? [] : timeTicks(end - windowMs, end, width - left);
     const label = tickLabel(ticks);
     const flagged = happenings
         .filter(({ t }) => t > end - windowMs)
         .sort((a, b) => Number(b.kind === "down") - Number(a.kind === "down"));
-    const point = cursor === null ? undefined : points[cursor];
+    const point = cursor === null || end === 0 ? undefined : points[cursor];
     const onMove = (event: PointerEvent<HTMLDivElement>) => {
         const at = x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left);
         setCursor(nearest(at, series));

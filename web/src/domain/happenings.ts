@@ -60,7 +60,7 @@ export function happeningOf(entry: Entry, now: number): Happening {
     return {
         kind: entry.severity === "error" ? "down" : "warning",
         text: text.replace(/\.$/, ""),
-        note: isOpenAt(entry, now) ? "ongoing" : `for ${duration(until - since)}${effect}`,
+        note: isOpenAt(entry, now) ? "ongoing" : `for ${entry.interrupted ? "at least " : ""}${duration(until - since)}${effect}`,
         t: since,
         shownAt: Math.round((since + (open ? Math.max(until, now) : until)) / 2),
     };
@@ -71,7 +71,8 @@ export function happenings(entries: readonly Entry[], now: number): Happening[] 
     return entries
         .flatMap((entry): Happening[] => {
             const start = happeningOf(entry, now);
-            if (entry.kind !== "incident" || entry.open) return [start];
+            // A node that went away has not seen the end of its incident.
+            if (entry.kind !== "incident" || entry.open || entry.interrupted) return [start];
             const { until: t } = entry;
             return [
                 { kind: "up", text: `Resolved: ${start.text}`, note: "", t, shownAt: t },

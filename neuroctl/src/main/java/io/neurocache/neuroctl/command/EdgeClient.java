@@ -2,9 +2,9 @@ package io.neurocache.neuroctl.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.cluster.admin.PredictionReport;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.PredictionReport;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.protocol.Reply;
 import java.io.ByteArrayInputStream;

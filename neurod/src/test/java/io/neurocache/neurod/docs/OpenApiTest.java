@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.neurocache.raft.wire.Default;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -161,7 +162,7 @@ class OpenApiTest {
                                 .set(
                                         "anyOf",
                                         JSON.createArrayNode().add(value).add(ofType("null")));
-            } else {
+            } else if (!field.getAccessor().isAnnotationPresent(Default.class)) {
                 object.withArray("required").add(name);
             }
             object.withObject("properties").set(name, value);

@@ -24,7 +24,7 @@ class ClusterPredictionTest {
                 "forecasts_checked":{"0-20":0,"20-40":%d},"forecasts_expected":{"20-40":%d},
                 "forecasts_visited":{"20-40":%d}}}
                 """
-.formatted(id, evictions, checked, expected, visited);
+                        .formatted(id, evictions, checked, expected, visited);
         return AdminJson.read(metrics, JsonNode.class);
     }
 

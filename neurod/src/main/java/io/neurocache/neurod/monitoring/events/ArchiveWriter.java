@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.events;
 
-import java.util.regex.Matcher;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.model.coherence.LongUrls;
@@ -12,6 +11,7 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -40,7 +40,7 @@ class CachedShareTest {
         assertThat(json)
                 .contains(
                         "\"share\":{\"cached\":2,\"total\":3,\"noun\":\"page"
-                            + " view\",\"percent\":66}");
+                                + " view\",\"percent\":66}");
         assertThat(AdminJson.read(json, AdminReply.Traffic.class)).isEqualTo(traffic(BLOG));
     }
 }

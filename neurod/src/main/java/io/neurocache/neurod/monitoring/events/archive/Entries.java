@@ -44,7 +44,7 @@ final class Entries {
         for (Report report : reports) {
             Archived next = report.entry();
             if (next.open() && nowMillis - next.until() >= STALE_MILLIS) {
-                next = next.ended(next.until());
+                next = next.cutShort();
             }
             Integer place = latest.get(next.id());
             if (place != null && reaches(entries.get(place), next.since() - SLACK_MILLIS)) {
@@ -93,7 +93,8 @@ final class Entries {
                 Stream.concat(first.nodes().stream(), later.nodes().stream())
                         .distinct()
                         .sorted()
-                        .toList());
+                        .toList(),
+                (later.until() >= first.until() ? later : first).interrupted());
     }
 
     /**

@@ -99,7 +99,7 @@ public final class EventArchive {
         this.store = new ReportStore(directory, self, retention);
         for (Report report : store.of(Kind.INCIDENT.text())) {
             if (report.node() == self && report.entry().open()) {
-                store.interrupt(report, clock.millis());
+                store.report(report.entry().cutShort(), report.course(), clock.millis());
             }
         }
         merge(clock.millis());
@@ -145,7 +145,18 @@ public final class EventArchive {
         List<Integer> nodes = List.of(self);
         var entry =
                 new Archived(
-                        id, kind, millis, millis, false, "", shown(text), shown(note), 0, 0, nodes);
+                        id,
+                        kind,
+                        millis,
+                        millis,
+                        false,
+                        "",
+                        shown(text),
+                        shown(note),
+                        0,
+                        0,
+                        nodes,
+                        false);
         store.report(entry, List.of(), clock.millis());
     }
 
@@ -196,7 +207,8 @@ public final class EventArchive {
                         shown(alert.hint()),
                         alert.count(),
                         problem.errors,
-                        List.of(self));
+                        List.of(self),
+                        false);
         var point = new Course.Point(now, alert.count(), problem.errors, problem.stale);
         return last == null
                 ? new Open(entry, List.of(point))

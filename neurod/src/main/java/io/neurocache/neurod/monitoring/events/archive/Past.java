@@ -64,7 +64,7 @@ public record Past(List<Incident> incidents, List<Downtime> downtimes) {
 
     private static Incident incident(Report report) {
         Archived entry = report.entry();
-        boolean isEndKnown = !entry.open() && !report.interrupted();
+        boolean isEndKnown = !entry.open() && !entry.interrupted();
         return new Incident(
                 entry.id(),
                 report.node(),

@@ -13,13 +13,8 @@ import java.util.List;
  *     replaces any lower revision that has the same entry ID and start time.
  * @param entry the reported entry, whose node list contains only the reporting node
  * @param course how the counts of an incident grew. It is empty in the reports of earlier releases.
- * @param interrupted whether the node ended while the incident was open
  */
-public record Report(
-        long revision,
-        Archived entry,
-        @Default List<Course.Point> course,
-        @Default boolean interrupted) {
+public record Report(long revision, Archived entry, @Default List<Course.Point> course) {
     /** Orders reports oldest first. Different revisions of the same report compare as equal. */
     static final Comparator<Report> ORDER =
             Comparator.comparingLong((Report each) -> each.entry.since())

@@ -116,19 +116,9 @@ public final class ReportStore {
     }
 
     synchronized void report(Archived entry, List<Course.Point> course, long nowMillis) {
-        put(new Report(nextRevision(nowMillis), entry, course, false));
-    }
-
-    /** Ends an incident that was open when this node ended, at its last confirmation. */
-    synchronized void interrupt(Report open, long nowMillis) {
-        Archived ended = open.entry().ended(open.entry().until());
-        put(new Report(nextRevision(nowMillis), ended, open.course(), true));
-    }
-
-    private long nextRevision(long nowMillis) {
         // Base the revision on the clock, so that it keeps increasing even if this node loses its
         // disk. Peers only fetch revisions higher than those they already have.
-        return Math.max(revision(self) + 1, nowMillis);
+        put(new Report(Math.max(revision(self) + 1, nowMillis), entry, course));
     }
 
     /**

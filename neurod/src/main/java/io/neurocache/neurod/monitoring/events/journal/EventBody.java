@@ -129,6 +129,8 @@ public sealed interface EventBody {
      * An entry in the event archive. An incident spans the time from its start until it ended or
      * was last confirmed, whereas other entries mark a single point in time. Events of this type
      * are not sent to other nodes.
+     *
+     * @param interrupted whether the reporting node went away, so the incident may have gone on
      */
     @JsonTypeName("archived")
     record Archived(
@@ -142,21 +144,41 @@ public sealed interface EventBody {
             String note,
             long count,
             long errors,
-            List<Integer> nodes)
+            List<Integer> nodes,
+            @Default boolean interrupted)
             implements EventBody {
+        /** Returns a copy of this entry that ends at its last confirmation. */
+        public Archived cutShort() {
+            return new Archived(
+                    id, kind, since, until, false, severity, text, note, count, errors, nodes,
+                    true);
+        }
+
         /**
          * Returns a copy of this entry that ended at the given time, in milliseconds since the
          * epoch.
          */
         public Archived ended(long millis) {
             return new Archived(
-                    id, kind, since, millis, false, severity, text, note, count, errors, nodes);
+                    id, kind, since, millis, false, severity, text, note, count, errors, nodes,
+                    false);
         }
 
         /** Returns a copy of this entry with the given occurrence count and error count. */
         public Archived withCounts(long newCount, long newErrors) {
             return new Archived(
-                    id, kind, since, until, open, severity, text, note, newCount, newErrors, nodes);
+                    id,
+                    kind,
+                    since,
+                    until,
+                    open,
+                    severity,
+                    text,
+                    note,
+                    newCount,
+                    newErrors,
+                    nodes,
+                    interrupted);
         }
     }
 

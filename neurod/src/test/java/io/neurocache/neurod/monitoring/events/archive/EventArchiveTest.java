@@ -76,7 +76,8 @@ class EventArchiveTest {
                         "Look.",
                         207,
                         207,
-                        List.of(1, 2, 3));
+                        List.of(1, 2, 3),
+                        false);
         for (int id = 1; id <= 3; id++) {
             assertEquals(List.of(expected), nodes.find(id, ""));
         }
@@ -252,6 +253,7 @@ class EventArchiveTest {
         nodes.run(120);
         Archived ended = nodes.find(1, "").getFirst();
         assertFalse(ended.open());
+        assertTrue(ended.interrupted());
         assertEquals(START + 200_000, ended.until());
     }
 
@@ -262,6 +264,7 @@ class EventArchiveTest {
         nodes.start(2);
         nodes.run(1);
         assertFalse(nodes.find(1, "").getFirst().open());
+        assertTrue(nodes.find(1, "").getFirst().interrupted());
     }
 
     @Test
@@ -376,7 +379,8 @@ class EventArchiveTest {
                             "",
                             1,
                             1,
-                            List.of(1)),
+                            List.of(1),
+                            false),
                     List.of(),
                     nodes.now);
         }

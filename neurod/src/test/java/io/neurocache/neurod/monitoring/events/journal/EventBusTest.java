@@ -456,7 +456,7 @@ class EventBusTest {
                         1,
                         0,
                         new EventBody.Archived(
-                                "a", "deploy", 1, 1, false, "", "a", "", 0, 0, List.of(1))));
+                                "a", "deploy", 1, 1, false, "", "a", "", 0, 0, List.of(1), false)));
         eventBus.stop();
         EventBus.EventBatch batch = eventBus.ownEventsAfter(0, true);
         assertEquals(FIRST + 5, batch.reached());
