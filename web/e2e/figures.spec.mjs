@@ -42,7 +42,11 @@ async function recordLastNight({ folder, nodes, origin }, midnight) {
     const path = (name) => fileURLToPath(new URL(name, import.meta.url));
     const { JAVA_HOME } = process.env;
     const run = (tool, ...words) =>
-        promisify(execFile)(JAVA_HOME ? join(JAVA_HOME, "bin", tool) : tool, ["-cp", `${folder}:${path("../../target/neurocache/lib/*")}`, ...words]);
+        promisify(execFile)(JAVA_HOME ? join(JAVA_HOME, "bin", tool) : tool, [
+            "-cp",
+            `${folder}:${path("../../target/neurocache/lib/*")}`,
+            ...words,
+        ]);
     await run("javac", "-proc:none", "-d", folder, path("support/LastNight.java"));
     const main = "io.neurocache.neurod.monitoring.metrics.LastNight";
     await run("java", main, nodes[0].dataDir, String(midnight), `http://${origin.address}`);
@@ -214,7 +218,9 @@ test.describe("in a cluster", () => {
         await expect(
             page.getByText("These numbers exclude n3, which did not respond."),
         ).toBeVisible();
-        await expect(page.getByTestId("received")).toHaveText(String(await received(cluster.nodes.slice(0, 2))));
+        await expect(page.getByTestId("received")).toHaveText(
+            String(await received(cluster.nodes.slice(0, 2))),
+        );
 
         await test.step("a moment that is still loading claims nothing", async () => {
             const { promise, resolve } = Promise.withResolvers();

@@ -60,7 +60,9 @@ export function happeningOf(entry: Entry, now: number): Happening {
     return {
         kind: entry.severity === "error" ? "down" : "warning",
         text: text.replace(/\.$/, ""),
-        note: isOpenAt(entry, now) ? "ongoing" : `for ${entry.interrupted ? "at least " : ""}${duration(until - since)}${effect}`,
+        note: isOpenAt(entry, now)
+            ? "ongoing"
+            : `for ${entry.interrupted ? "at least " : ""}${duration(until - since)}${effect}`,
         t: since,
         shownAt: Math.round((since + (open ? Math.max(until, now) : until)) / 2),
     };

@@ -230,7 +230,9 @@ test("an entry is shown once, as it was known at the time", () => {
         { note: "for 8 s, visitors got 2 errors" },
     ]);
     const cutShort = entries.map((each) => ({ ...each, interrupted: true }));
-    expect(happenings(cutShort, 9_000)).toMatchObject([{ note: "for at least 8 s, visitors got 2 errors" }]);
+    expect(happenings(cutShort, 9_000)).toMatchObject([
+        { note: "for at least 8 s, visitors got 2 errors" },
+    ]);
 });
 
 test("labels of the time axis are round and have room", () => {

@@ -68,7 +68,7 @@ class MetricsHistoryTest {
                 part.equals("nodes")
                         ? JsonReader.objects(read, part).getFirst()
                         : origins(read).getFirst();
-        return ((List<?>) row.get("points"))
+        return ((List<?>) Objects.requireNonNull(row.get("points")))
                 .stream().map(point -> (Long) ((List<?>) point).get(1)).toList();
     }
 
@@ -279,7 +279,7 @@ class MetricsHistoryTest {
         Map<String, Object> read = read(history, period(START, START + 1, 1));
         List<Map<String, Object>> origins = origins(read);
         assertEquals(MetricsHistory.MAX_ORIGINS, origins.size());
-        assertTrue(origins.stream().anyMatch(each -> each.get("origin").equals("http://o19")));
+        assertTrue(origins.stream().anyMatch(each -> "http://o19".equals(each.get("origin"))));
     }
 
     @Test
