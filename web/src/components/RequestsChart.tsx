@@ -9,6 +9,7 @@ import { OUTCOME_NAMES, OUTCOMES } from "../domain/traffic";
 import type { Point } from "../domain/trafficSeries";
 import { useDashboard, useLocation, useView } from "../store/hooks";
 import { pushQuery } from "../store/location";
+import { visit } from "../store/timeInUrl";
 import { LONGER_RANGES, type Series } from "../store/traffic";
 import { ChartFlags } from "./ChartFlags";
 import { useSize } from "./useSize";
@@ -91,18 +92,19 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
     const x = scaleLinear([end - windowMs, end], [left, Math.max(left + 1, width - 2)]);
     const levels = roundTicks(Math.max(1, topOf(layers)));
     const y = scaleLinear([0, Math.max(...levels)], [HEIGHT - BOTTOM, TOP]);
-    const ticks = timeTicks(end - windowMs, end, width - left);
+    // Until the first data arrives, the chart has no time.
+    const ticks = end === 0 ? [] : timeTicks(end - windowMs, end, width - left);
     const label = tickLabel(ticks);
     const flagged = happenings
         .filter(({ t }) => t > end - windowMs)
         .sort((a, b) => Number(b.kind === "down") - Number(a.kind === "down"));
-    const point = cursor === null ? undefined : points[cursor];
+    const point = cursor === null || end === 0 ? undefined : points[cursor];
     const onMove = (event: PointerEvent<HTMLDivElement>) => {
         const at = x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left);
         setCursor(nearest(at, series));
     };
     const onKey = (event: KeyboardEvent) => {
-        if (event.key === "Enter" && point !== undefined) void dashboard.goTo(point.t);
+        if (event.key === "Enter" && point !== undefined) visit(dashboard, point.t);
         const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
         if (by === undefined) return;
         event.preventDefault();
@@ -119,7 +121,7 @@ function Plot({ series, happenings, withHits }: RequestsChartProps & { withHits:
             onClick={(event) => {
                 const at = event.clientX - event.currentTarget.getBoundingClientRect().left;
                 const flag = flagged.find(({ t }) => Math.abs(x(t) - at) < FLAG_REACH);
-                void dashboard.goTo(flag?.shownAt ?? x.invert(at));
+                visit(dashboard, flag?.shownAt ?? x.invert(at));
             }}
             onPointerMove={onMove}
             onPointerLeave={() => setCursor(null)}

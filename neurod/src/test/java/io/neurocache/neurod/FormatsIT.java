@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Crc32c;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.recovery.ClusterRecovery;
 import io.neurocache.edge.testing.Await;
@@ -248,7 +249,12 @@ final class FormatsIT {
     private static void assertMetricsHistory(MetricsHistory history, Contents contents)
             throws Exception {
         long end = (contents.seconds() + 600) * 1_000;
-        JsonNode json = JsonMapper.shared().readTree(history.json(Query.of("/"), end));
+        JsonNode json =
+                JsonMapper.shared()
+                        .readTree(
+                                AdminJson.write(
+                                        history.period(
+                                                MetricsHistory.Range.of(Query.of("/"), end), end)));
         assertEquals("outcomes.hit", json.at("/columns/0").asString());
         long hits =
                 json.at("/nodes/0/points")

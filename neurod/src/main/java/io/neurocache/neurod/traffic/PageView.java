@@ -2,7 +2,6 @@ package io.neurocache.neurod.traffic;
 
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.neurod.traffic.SampledRequest.Kind;
@@ -39,13 +38,8 @@ public enum PageView {
         }
         // A stale response has a miss reason if it was served only after the origin had failed.
         boolean isFallback = record.source() == Outcome.STALE && record.missReason() != null;
-        boolean isCached = Kind.of(record.source(), record.status()) == Kind.CACHE;
-        Route route = record.route();
-        boolean isFromDisk =
-                route != null
-                        && route.isDirectory()
-                        && (record.status() == 200 || record.status() == 304);
-        return (isCached || isFromDisk) && !isFallback ? CACHED : WAITED;
+        boolean isCached = Kind.of(SampledRequest.sourceOf(record), record.status()) == Kind.CACHE;
+        return isCached && !isFallback ? CACHED : WAITED;
     }
 
     /**

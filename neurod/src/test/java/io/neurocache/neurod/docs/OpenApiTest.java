@@ -2,8 +2,11 @@ package io.neurocache.neurod.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.neurocache.raft.wire.Default;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -42,6 +45,8 @@ class OpenApiTest {
                     "/wire/history",
                     "/admin/sample",
                     "/admin/counts",
+                    "/admin/past",
+                    "/admin/prediction",
                     "/admin/checks",
                     "/admin/config/source",
                     "/admin/stored",
@@ -157,10 +162,18 @@ class OpenApiTest {
                                 .set(
                                         "anyOf",
                                         JSON.createArrayNode().add(value).add(ofType("null")));
-            } else {
+            } else if (!field.getAccessor().isAnnotationPresent(Default.class)) {
                 object.withArray("required").add(name);
             }
             object.withObject("properties").set(name, value);
+        }
+        for (Method derived : record.getDeclaredMethods()) {
+            JsonProperty property = derived.getAnnotation(JsonProperty.class);
+            if (property != null && property.access() == JsonProperty.Access.READ_ONLY) {
+                object.withArray("required").add(derived.getName());
+                object.withObject("properties")
+                        .set(derived.getName(), schema(derived.getGenericReturnType()));
+            }
         }
     }
 

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.monitoring.metrics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.json.JsonReader;
@@ -53,8 +53,13 @@ class MetricsHistoryTest {
     }
 
     private static Map<String, Object> read(MetricsHistory history, String query) throws Exception {
-        byte[] json = history.json(Query.of("/metrics/history?" + query), (START + 600) * 1_000);
-        return JsonReader.object(new String(json, UTF_8));
+        return JsonReader.object(AdminJson.write(recorded(history, query)));
+    }
+
+    private static HistoryPeriod recorded(MetricsHistory history, String query) throws Exception {
+        long end = (START + 600) * 1_000;
+        return history.period(
+                MetricsHistory.Range.of(Query.of("/metrics/history?" + query), end), end);
     }
 
     /** Returns the first column of the points of a node or an origin. */
@@ -63,7 +68,7 @@ class MetricsHistoryTest {
                 part.equals("nodes")
                         ? JsonReader.objects(read, part).getFirst()
                         : origins(read).getFirst();
-        return ((List<?>) row.get("points"))
+        return ((List<?>) Objects.requireNonNull(row.get("points")))
                 .stream().map(point -> (Long) ((List<?>) point).get(1)).toList();
     }
 
@@ -93,6 +98,36 @@ class MetricsHistoryTest {
                 List.of(300L, 5L),
                 first(read(history, period(START - 86_400, START + 60, 1)), "nodes"),
                 "the rows of a minute");
+    }
+
+    @Test
+    void aPeerFillsTheGapOfACrashAndTheIncompleteIntervalBeforeIt() throws Exception {
+        MetricsHistory own = open();
+        var peer = new MetricsHistory(folder.resolve("peer"), 2);
+        for (int i = -1; i < 40; i++) {
+            now[0] += 5;
+            calls[0] += 5;
+            if (i < 15) {
+                own.add(1, START + i, now, Map.of(ORIGIN, calls.clone()));
+            }
+            peer.add(2, START + i, new long[now.length], Map.of(ORIGIN, new long[calls.length]));
+            peer.add(1, START + i, now, Map.of(ORIGIN, Arrays.copyOf(calls, 2)));
+        }
+        String query = period(START, START + 39, 10);
+        HistoryPeriod theirs =
+                AdminJson.read(AdminJson.write(recorded(peer, query)), HistoryPeriod.class);
+        assertThat(recorded(own, query).hasGaps(1, START, START + 39)).isTrue();
+        assertThat(theirs.hasGaps(2, START, START + 39)).isFalse();
+
+        HistoryPeriod filled = recorded(own, query).filledFrom(1, Map.of(2, theirs), List.of(3));
+        var first = filled.nodes().getFirst();
+        assertThat(first.points())
+                .extracting(point -> point[1])
+                .containsExactly(50L, 50L, 50L, 50L);
+        assertThat(first.origins().getFirst().points())
+                .extracting(point -> point[1])
+                .containsExactly(50L, 50L, 50L, 50L);
+        assertThat(filled.missingNodes()).containsExactly(3);
     }
 
     @Test
@@ -244,7 +279,7 @@ class MetricsHistoryTest {
         Map<String, Object> read = read(history, period(START, START + 1, 1));
         List<Map<String, Object>> origins = origins(read);
         assertEquals(MetricsHistory.MAX_ORIGINS, origins.size());
-        assertTrue(origins.stream().anyMatch(each -> each.get("origin").equals("http://o19")));
+        assertTrue(origins.stream().anyMatch(each -> "http://o19".equals(each.get("origin"))));
     }
 
     @Test
