@@ -96,7 +96,8 @@ class StableNamesTest {
     private static Set<String> promisedNames() throws IOException {
         Set<String> promised = new TreeSet<>();
         // The tables of formats, which FormatsIT checks, promise nothing.
-        String page = Files.readString(REFERENCE.resolve("stability.md")).split("\n## Formats\n", 2)[0];
+        String page =
+                Files.readString(REFERENCE.resolve("stability.md")).split("\n## Formats\n", 2)[0];
         for (String table : find("(?m)((?:^\\|.*\n)+)", page)) {
             List<List<String>> rows = table.lines().map(row -> find("\\|([^|]+)", row)).toList();
             for (List<String> row : rows) {
