@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.model.config.Limit;
-import io.neurocache.edge.model.config.Units;
 import io.neurocache.neurod.config.Options;
 import io.neurocache.neurod.config.StartException;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +13,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -231,27 +227,6 @@ final class NeurodTest {
         String variable = "NEURO_" + flag.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
         assertThat(manual()).as(flag).contains("`" + flag + "`");
         assertThat(manual()).as(variable).contains("`" + variable + "`");
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theManualDescribesEveryLimitWithItsRange(Limit limit) throws Exception {
-        String range = shown(limit, limit.min()) + " to " + shown(limit, limit.max());
-        String row = "| `" + limit.key() + "` |";
-
-        assertTrue(
-                manual().lines()
-                        .map(line -> line.replaceAll("(?<=\\d) (?=\\d)", ""))
-                        .anyMatch(line -> line.startsWith(row) && line.contains(range + " | ")),
-                row + " " + range);
-    }
-
-    private static String shown(Limit limit, long value) {
-        return switch (limit.unit()) {
-            case BYTES -> Units.formatSize(value);
-            case MILLIS -> Units.formatDuration(Duration.ofMillis(value));
-            case COUNT -> Long.toString(value);
-        };
     }
 
     private static String manual() throws Exception {

@@ -47,32 +47,31 @@ class ReasonsReferenceTest {
     }
 
     private static String paragraph(Reason reason) {
-        Remedy remedy = reason.remedy();
         String page = reason.traits().page();
         String title = escaped(reason.title(""));
         return Advice.sentences(
                         "**`" + reason.code() + "`**",
                         (page.isEmpty() ? title : "[" + title + "](" + page + ")") + ".",
                         escaped(reason.explanation()),
-                        remedy.equals(Remedy.NOT_NEEDED) ? "" : escaped(remedy.text()),
-                        escaped(remedy.risk()),
-                        lines(remedy))
+                        remedy(reason.remedy()))
                 + "\n";
     }
 
-    private static String lines(Remedy remedy) {
-        String lines =
+    /** Only points to a remedy, because {@code explain} shows it with its values and its risk. */
+    private static String remedy(Remedy remedy) {
+        String names =
                 remedy.lines().stream()
-                        .map(line -> "`" + line.replace("$", "…") + "`")
+                        .map(line -> "`" + line.replaceAll("(\\+?=|:).*", "") + "`")
                         .collect(Collectors.joining(" and "));
         return switch (remedy.place()) {
-            case NOWHERE, BY_HAND -> "";
-            case RESPONSE -> "Have the origin send " + lines + ".";
-            case PAGE -> "Set " + lines + " for the page's path.";
-            case SITE -> "Set " + lines + " for the site.";
-            case OPTIONS -> "Start the node with " + lines + ".";
-            case SHELL -> "Run " + lines + ".";
+            case NOWHERE -> isObvious(remedy) ? "" : escaped(remedy.text());
+            case BY_HAND, SHELL -> "";
+            case RESPONSE, PAGE, SITE, OPTIONS -> "See " + names + ".";
         };
+    }
+
+    private static boolean isObvious(Remedy remedy) {
+        return remedy.equals(Remedy.NOT_NEEDED) || remedy.equals(Reason.METHOD.remedy());
     }
 
     private static String escaped(String text) {

@@ -21,6 +21,9 @@ final class Nodes {
 
     long now = START;
 
+    /** The text of the problems that begin. */
+    String text = "It fails.";
+
     /** How far the wall clocks are ahead of {@link #now}. */
     long wallErrorMillis;
 
@@ -66,7 +69,7 @@ final class Nodes {
 
     /** Begins a problem that has caused as many errors as it has occurrences. */
     void begin(String problem, long count, int... nodes) {
-        var alert = new EventBody.Alert(problem, "error", "", now, count, "It fails.", "Look.", "");
+        var alert = new EventBody.Alert(problem, "error", "", now, count, text, "Look.", "");
         for (int id : nodes) {
             problemsOf(id).put(problem, new EventArchive.Ongoing(alert, count, 0));
         }
