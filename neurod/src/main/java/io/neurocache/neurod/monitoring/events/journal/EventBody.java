@@ -14,8 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The type-specific content of an event. Each implementing record defines the JSON format of one
- * event type, and docs/reference/monitoring.md#events explains its fields. Bodies are shared between threads,
- * so their lists, arrays and JSON trees must not be modified.
+ * event type, and docs/reference/monitoring.md#events explains its fields. Bodies are shared
+ * between threads, so their lists, arrays and JSON trees must not be modified.
  */
 public sealed interface EventBody {
     default String type() {
