@@ -39,11 +39,16 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
     private static final String CAUTION =
             "This is correct for a cart or another personalized response. ";
 
+    private static final String OTHER_QUERIES = "The setting applies to every query on this path.";
+
     Advice advise(Obstacle seen) {
         Obstacle obstacle = refined(seen);
         boolean needsRoute = obstacle.kind() == Reason.TRACKING && keepsParameters(advisor.site());
-        return new Advice(
-                obstacle, remedy(obstacle), needsRoute ? null : advisor.siteName(), path());
+        Remedy remedy = remedy(obstacle);
+        if (remedy.place() == Remedy.Place.PAGE && hasQuery()) {
+            remedy = remedy.risking(Advice.sentences(remedy.risk(), OTHER_QUERIES));
+        }
+        return new Advice(obstacle, remedy, needsRoute ? null : advisor.siteName(), path());
     }
 
     /** Returns the most specific row for an obstacle. */
@@ -122,7 +127,9 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
         }
         Preset preset = advisor.preset();
         // Under a preset, a route's lifetime does not extend to what the preset leaves out.
-        boolean mayUseRoute = preset == null && canSetForPage() && page != null && page.isOk();
+        // A path such as /index.php may serve a whole site, whose pages differ only in the query.
+        boolean mayUseRoute =
+                preset == null && canSetForPage() && page != null && page.isOk() && !hasQuery();
         if (obstacle.name().isEmpty()) {
             return mayUseRoute ? obstacle.kind().remedy() : SEND_LIFETIME;
         }
@@ -189,8 +196,9 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
     }
 
     /**
-     * Returns the remedy for the parameters of a single page, which is all that a new site has
-     * shown. It is not offered beside an existing list, which the page's own would override.
+     * Offers {@code prefetch-query} for this page only, because a new site has too little traffic
+     * for advice on all its pages. Nothing is offered if the route already has a list, which the
+     * page's list would replace.
      */
     private Remedy forOwnQuery() {
         Route route = route();
@@ -237,6 +245,11 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
         OriginResponse response = response();
         String length = response == null ? null : response.fields().first("Content-Length");
         return length == null ? 1_023 : Long.parseLong(length) >> 20;
+    }
+
+    /** Returns whether the page has a query, apart from the parameters that the cache ignores. */
+    private boolean hasQuery() {
+        return page != null && page.key().contains("?");
     }
 
     private boolean canSetForPage() {

@@ -60,7 +60,7 @@ public final class UnfitPages {
         return filled(pages.cause(), names);
     }
 
-    /** Returns the remedy for one page's parameters, whose names a visitor has chosen. */
+    /** Returns the remedy for one page's parameters. A visitor chose them, so some are unsafe. */
     static Remedy forParameters(List<String> names) {
         return filled(Reason.QUERY, names.stream().map(PageProblems::plain).toList()).forPage();
     }

@@ -317,6 +317,28 @@ class AdviceTest {
         assertThat(get("/stock")).doesNotContain("; hit");
     }
 
+    @Test
+    void aPageThatSharesItsPathWithOthersGetsAHeaderInsteadOfARoute() throws Exception {
+        application =
+                request -> ok("", PAGE, request.target().startsWith("/product") ? FRESH : NO_CACHE);
+        start("");
+        get("/product/1");
+        visit(3, "/index.php?page=about");
+
+        assertThat(explain("/index.php?page=about").line()).isEqualTo(Remedy.LIFETIME);
+    }
+
+    @Test
+    void aSettingForAPathSaysThatItCoversOtherQueries() throws Exception {
+        application = _ -> ok("{}", JSON, NO_CACHE);
+        start("");
+        visit(3, "/scores?league=1");
+
+        Change change = explain("/scores?league=1");
+        assertThat(change.line()).endsWith("--path=/scores");
+        assertThat(change.toString()).contains("every query on this path");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {NO_STORE, "Server: a", FRESH + "~Vary: *", FRESH + "~Set-Cookie: a=1"})
     void adviceEndsOnceTheOriginHasFollowedIt(String headers) throws Exception {

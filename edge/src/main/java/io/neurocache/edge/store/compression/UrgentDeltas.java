@@ -102,8 +102,7 @@ final class UrgentDeltas implements AutoCloseable {
                 || delta == null
                 || !TextCopies.isUseful(delta.bytes(), object.smallestWholeLength())) {
             // A null delta means that the dictionary is missing. It may still arrive, so that case
-            // is
-            // not remembered as useless.
+            // is not remembered as useless.
             if (content == null || delta != null) {
                 synchronized (useless) {
                     useless.put(request.dictionary() + object.cacheKey(), true, 0);
