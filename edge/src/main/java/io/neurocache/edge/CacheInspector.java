@@ -8,6 +8,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.VariantSet;
 import io.neurocache.edge.model.coherence.ActivePurges;
@@ -30,8 +31,10 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.slab.Slab;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -47,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  * reported. Purged objects are omitted.
  */
 public final class CacheInspector {
+    private static final int MAX_SEARCHED_OBJECTS = 2_000;
+
     private final ActiveFills fills;
     private final FailedRefreshes failedRefreshes;
     private final RequestHistory history;
@@ -296,14 +301,35 @@ public final class CacheInspector {
         if (route == null) {
             return OtherPages.UNKNOWN;
         }
-        CacheRequest home = CacheRequest.ofUrl(routes, homePage(url), Fields.EMPTY);
-        StoredCopy copy = copy(home.key(), home);
-        boolean isHomeCacheable =
-                copy != null
-                        && copy.status() == 200
-                        && copy.freshness().source().isExplicit()
-                        && !copy.freshness().isNeverFresh();
-        return new OtherPages(isHomeCacheable, pageProblems.everywhere(route.site()));
+        return new OtherPages(
+                () -> countMarkedPages(routes, url), pageProblems.everywhere(route.site()));
+    }
+
+    /** Looks at the home page of a URL's host, and at its other pages among the first objects. */
+    private int countMarkedPages(Routes routes, String url) {
+        String home = homePage(url);
+        Set<String> marked = new HashSet<>();
+        if (isMarkedPage(copy(home, CacheRequest.ofUrl(routes, home, Fields.EMPTY)))) {
+            marked.add(home);
+        }
+        objects.visit(
+                1,
+                MAX_SEARCHED_OBJECTS,
+                key -> key.startsWith(home) && !Slice.isKey(key),
+                (key, stored) -> {
+                    if (MediaTypes.isHtml(stored.head().fields())
+                            && isMarkedPage(copy(key, stored))) {
+                        marked.add(key);
+                    }
+                });
+        return marked.size();
+    }
+
+    private static boolean isMarkedPage(@Nullable StoredCopy copy) {
+        return copy != null
+                && copy.status() == 200
+                && copy.freshness().source().isExplicit()
+                && !copy.freshness().isNeverFresh();
     }
 
     private UrlReport report(

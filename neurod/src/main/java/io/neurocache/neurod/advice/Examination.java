@@ -10,6 +10,7 @@ import io.neurocache.edge.http.reasons.Outlook;
 import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.reasons.Remedy;
 import io.neurocache.edge.http.reasons.Traits.Decider;
+import io.neurocache.edge.http.reasons.Traits.Nature;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.StaleIfError;
@@ -343,17 +344,27 @@ record Examination(UrlReport report, Advisor advisor, long now) {
         Advice advice = advise(largest.obstacle());
         String seen = affected(advice.obstacle().title() + ", which", largest.visits().size());
         if (!isCached) {
-            // The diagnosis has a reason, but only the visits show whether a cookie is to blame.
-            boolean hasCookie = largest.kind() == Reason.SIGNED_IN || Advisor.isCookie(last);
-            return hasCookie || largest.kind() == Reason.NEEDS_PRESET
-                    ? diagnosis.with(advice)
-                    : diagnosis;
+            return blamingCookies(diagnosis, largest.obstacle(), last);
         }
         // A single expiry or login does not change the outlook.
         int missed = groups.stream().mapToInt(group -> group.visits().size()).sum();
         return missed > 1 && missed >= Collections.frequency(recent, Obstacle.NONE)
                 ? found(Reason.NOT_SERVED).followedBy(seen).with(advice)
                 : diagnosis.followedBy(seen);
+    }
+
+    /** A diagnosis has a reason, but only the visits show whether a cookie is to blame. */
+    private Diagnosis blamingCookies(Diagnosis diagnosis, Obstacle largest, Obstacle last) {
+        if (largest.kind() == Reason.SIGNED_IN
+                && Advisor.isCookie(last)
+                && diagnosis.reason().nature() == Nature.LASTING) {
+            // The headers of a signed-in visitor's response say nothing about what a guest gets.
+            return found(largest);
+        }
+        boolean hasCookie = largest.kind() == Reason.SIGNED_IN || Advisor.isCookie(last);
+        return hasCookie || largest.kind() == Reason.NEEDS_PRESET
+                ? diagnosis.with(advise(largest))
+                : diagnosis;
     }
 
     private String affected(String subject, int count) {

@@ -8,6 +8,7 @@ import io.neurocache.neurod.traffic.SampledRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Finds out whether an application marks its pages as cacheable. Each page counts once, however
@@ -40,7 +41,8 @@ final class MarkedPages {
         unmarked.removeAll(hit);
         marked.removeAll(unmarked);
         marked.addAll(hit);
-        int count = Math.max(marked.size(), others.isHomeCacheable() ? 1 : 0);
-        return PAGES_PER_MARKED * count > count + unmarked.size();
+        IntPredicate isEnough = count -> PAGES_PER_MARKED * count > count + unmarked.size();
+        // The cache outlasts a restart, whereas the sample starts empty.
+        return isEnough.test(marked.size()) || isEnough.test(others.markedPages().getAsInt());
     }
 }

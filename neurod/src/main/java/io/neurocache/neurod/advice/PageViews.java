@@ -132,7 +132,13 @@ public final class PageViews {
                                 .orElse(
                                         each.obstacle().kind().nature() == Nature.LASTING
                                                 && hit.contains(each.target()));
-        return pages.stream().filter(mayBeOver.and(isOver).negate()).toList();
+        // An outage is reported as a problem while it lasts. It is an obstacle only for a site
+        // that has never worked.
+        boolean hasWorked = pages.stream().anyMatch(each -> each.status() < 500);
+        return pages.stream()
+                .filter(each -> !hasWorked || (each.status() != 502 && each.status() != 503))
+                .filter(mayBeOver.and(isOver).negate())
+                .toList();
     }
 
     /** Returns the report on a URL if this node has handled requests for it. */

@@ -6,6 +6,7 @@ import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.reasons.Remedy;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.UrlReport;
@@ -315,6 +316,48 @@ class AdviceTest {
         visit(2, "/about");
         assertThat(get("/about")).contains("; hit");
         assertThat(get("/stock")).doesNotContain("; hit");
+    }
+
+    @Test
+    void storedPagesShowThatAnApplicationMarksThemEvenWithoutASample() throws Exception {
+        application =
+                request -> ok("", PAGE, request.target().startsWith("/product") ? FRESH : NO_CACHE);
+        start("");
+        get("/product/1");
+        visit(3, "/about");
+        var sinceRestart = sample().stream().filter(each -> each.url().endsWith("/about")).toList();
+
+        UrlReport report = report("http://example.com/about");
+        assertThat(Diagnosis.of(report, sinceRestart, rig.now().toEpochMilli()).change().line())
+                .endsWith("--path=/about");
+    }
+
+    @Test
+    void anEditorsResponseIsNotTakenForWhatGuestsGet() throws Exception {
+        application = _ -> ok("", PAGE, NO_STORE);
+        start("preset: generic");
+        visit(4, "/edited");
+        rig.ask("PURGE", "example.com", "/edited");
+        visit(5, "/edited", "Cookie: session=1");
+
+        UrlReport report = report("http://example.com/edited");
+        assertThat(Diagnosis.of(report, sample(), rig.now().toEpochMilli()).reason())
+                .isEqualTo(Reason.SIGNED_IN);
+    }
+
+    @Test
+    void anOutageIsAnObstacleOnlyUntilTheSiteWorks() throws Exception {
+        application = _ -> "no HTTP\r\n\r\n";
+        start("");
+        for (int i = 0; i < 3; i++) {
+            get("/rare/" + i, "Accept: text/html");
+        }
+        assertThat(obstacle().text()).contains("origin is down");
+
+        application = _ -> ok("", PAGE, NO_CACHE);
+        rig.pass(Duration.ofMinutes(1));
+        get("/about", "Accept: text/html");
+        assertThat(obstacle().text()).doesNotContain("origin is down");
     }
 
     @Test

@@ -49,6 +49,7 @@ class AccessIT {
             Set.of(
                     "GET /metrics",
                     "GET /metrics.json",
+                    "GET /admin/prediction",
                     "PUT /cache/b",
                     "DELETE /cache/a",
                     "POST /purge",

@@ -53,12 +53,12 @@ public enum Reason {
     MAX_AGE(
             served(RESPONSE).header("Cache-Control"),
             "The origin specifies the lifetime",
-            "The copy is served until it has reached that age.",
+            "The copy is fresh until it has reached that age.",
             NOT_NEEDED),
     EXPIRES(
             served(RESPONSE).header("Expires"),
             "The origin specifies when the response expires",
-            "The copy is served until that time.",
+            "The copy is fresh until that time.",
             NOT_NEEDED),
     ROUTE_TTL(
             served(ROUTE).see("presets.md"),
@@ -295,8 +295,8 @@ public enum Reason {
             "Almost none of the pages that the node has seen can be stored as they are.",
             at(
                             SITE,
-                            "The generic preset caches them for visitors without a session, and"
-                                    + " refreshes them when they are a minute old.",
+                            "The generic preset caches the pages for visitors without a session,"
+                                    + " and refreshes them when they are a minute old.",
                             "preset=generic")
                     .risking(
                             "It overrides private and no-store on all of the site's pages, so use"

@@ -11,6 +11,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.Obstacle;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,11 +88,12 @@ public record UrlReport(
     /**
      * The facts about a site that the requests for a single URL do not reveal.
      *
-     * @param isHomeCacheable whether the origin itself has given the stored home page a lifetime
+     * @param markedPages counts stored pages to which the origin itself has given a lifetime. This
+     *     may read from the disk, and in a large cache it finds only some of them.
      * @param everywhere what keeps nearly all pages out of the cache, or null
      */
     public record OtherPages(
-            boolean isHomeCacheable, PageProblems.@Nullable Everywhere everywhere) {
-        public static final OtherPages UNKNOWN = new OtherPages(false, null);
+            IntSupplier markedPages, PageProblems.@Nullable Everywhere everywhere) {
+        public static final OtherPages UNKNOWN = new OtherPages(() -> 0, null);
     }
 }

@@ -6,6 +6,7 @@ import io.neurocache.edge.client.OriginStats.Result;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,8 +126,24 @@ final class OverloadDetector {
     private boolean isUnusuallyBusy(Period period, int active) {
         double usual = usualCalls * period.seconds;
         // An origin that rejects its excess at once has few active calls, but keeps serving many.
-        boolean isBusy = active >= MANY || (usualSeconds > 0 && period.succeeded() > usual);
+        boolean isBusy =
+                active >= MANY
+                        || (usualSeconds > 0 && period.succeeded() > usual && !isOutage(period));
         return isBusy && period.ended + period.growth >= 2 * usual;
+    }
+
+    /**
+     * Returns whether the failures are those of an outage. Its window has successes too, but they
+     * share a second with failures only when the outage begins or ends.
+     */
+    private boolean isOutage(Period period) {
+        long mixedSeconds =
+                window.stream()
+                        .gather(Gatherers.windowSliding(2))
+                        .map(pair -> Period.between(pair.getFirst(), pair.getLast(), 1))
+                        .filter(second -> second.failed > 0 && second.succeeded() > 0)
+                        .count();
+        return period.isFailing() && mixedSeconds <= 2;
     }
 
     /**

@@ -84,6 +84,15 @@ class FloodCheckTest {
     }
 
     @Test
+    void theEndOfAnOutageIsNoOverload() {
+        run(60, new Load(1, 250, 0, 0));
+
+        assertThat(run(8, new Load(0, 0, 4, 0))).containsOnly(0);
+        assertThat(run(1, new Load(2, 250, 2, 0))).containsOnly(0);
+        assertThat(run(15, new Load(4, 250, 0, 0))).containsOnly(0);
+    }
+
+    @Test
     void neitherLongPollsNorARushThatIsServedQuicklyAreAnOverload() {
         active = 300;
 
