@@ -23,11 +23,46 @@ async function addSite({ cluster, node }, host, origin) {
     await node.post("/admin/reload");
 }
 
-/** Waits until some seconds have passed, which the node must have recorded, and returns the time. */
-async function later(seconds) {
-    const end = Date.now() + seconds * 1000;
-    await expect.poll(Date.now, { intervals: [250] }).toBeGreaterThan(end);
-    return Date.now();
+/** Returns the seconds since a time for which a node's own history has the traffic of node `id`. */
+async function secondsOf(node, id, from) {
+    const { nodes } = await node.json(`/metrics/history?local=true&step=1&from=${from}`);
+    return nodes.find((each) => each.node === id)?.points.map(([second]) => second) ?? [];
+}
+
+/** Returns the current time, once the node has recorded a later second of node `id`. */
+async function recorded(node, id = node.id) {
+    const now = Date.now();
+    await expect
+        .poll(async () => Math.max(...(await secondsOf(node, id, now))) * 1000)
+        .toBeGreaterThan(now);
+    return now;
+}
+
+/** Waits until a node's event stream has carried node `id`'s count of an origin's errors. */
+async function reported(node, id, origin, errors) {
+    const latest = async () => {
+        const lines = (await (await node.request("/wire/history")).text()).trim().split("\n");
+        return lines
+            .map((line) => JSON.parse(line))
+            .findLast((event) => event.type === "stats" && event.node === id)
+            ?.stats.problems.find(({ subject }) => subject.endsWith(origin.address))?.errors;
+    };
+    await expect.poll(latest).toBe(errors);
+}
+
+/** Returns the time of the latest counts that the archive has for an origin's outage. */
+async function archivedUntil(node, origin) {
+    const { incidents } = await node.json("/admin/past");
+    return incidents.find(({ id }) => id.endsWith(origin.address)).series.at(-1).t;
+}
+
+/** Returns a time before a node's latest start for which it has no history. */
+async function inGap(node) {
+    const { since, until } = (await node.json("/admin/past")).downtimes.at(-1);
+    const seconds = await secondsOf(node, node.id, since);
+    let second = Math.floor(until / 1000) - 1;
+    while (seconds.includes(second)) second--;
+    return second * 1000 + 500;
 }
 
 /** Opens a path in a new page, as the recipient of a link does. */
@@ -52,10 +87,19 @@ async function recordLastNight({ folder, nodes, origin }, midnight) {
     await run("java", main, nodes[0].dataDir, String(midnight), `http://${origin.address}`);
 }
 
-/** Returns the number of requests that origins have received from these nodes. */
-async function received(nodes) {
+/** Returns the sum of a prediction metric over these nodes. */
+async function sumOf(nodes, name) {
     const all = await Promise.all(nodes.map((node) => node.json("/metrics.json")));
-    return all.reduce((sum, { predict }) => sum + predict.received, 0);
+    return all.reduce((sum, { predict }) => sum + predict[name], 0);
+}
+
+/** Expects the Prediction page to show the warm pages of these nodes. */
+async function expectWarmPages(page, nodes) {
+    await expect(async () => {
+        const [warm, all] = [await sumOf(nodes, "pages_warm"), await sumOf(nodes, "pages")];
+        const shown = await page.getByTestId("warm-pages").textContent();
+        expect(shown).toMatch(new RegExp(`^${warm} of ${all} pages? warm`));
+    }).toPass();
 }
 
 test.describe("on one node", () => {
@@ -70,18 +114,19 @@ test.describe("on one node", () => {
             await quiet.start();
             await addSite({ cluster, node }, QUIET, `http://${quiet.address}`);
             await node.visit("/", { times: 3 });
-            await later(2);
+            await recorded(node);
             quiet.stop();
             cluster.origin.stop();
             await node.visit("/search", { times: 19 });
             await node.visit("/search", { host: QUIET });
 
             await test.step("a page that has none of the outage's events knows its effect", async () => {
-                await later(3);
+                await reported(node, node.id, cluster.origin, 19);
+                await reported(node, node.id, quiet, 1);
                 await page.route(/\/wire\/history/, (route) => route.fulfill({ body: "" }));
                 await page.goto("/ui/overview");
                 await expect(card(page, cluster.origin)).toContainText("Visitors got 19 errors");
-                await expect(card(page, quiet)).toContainText("Visitors got 1 error and");
+                await expect(card(page, quiet)).toContainText("Visitors got 1 error.");
                 await expect(card(page, quiet).getByRole("link")).toHaveAttribute(
                     "href",
                     /quiet\.example/,
@@ -93,7 +138,8 @@ test.describe("on one node", () => {
                 await expect(card(page, cluster.origin)).toHaveCount(0);
             });
 
-            const moment = (await later(3)) - 2_000;
+            const moment = Date.now();
+            await expect.poll(() => archivedUntil(node, cluster.origin)).toBeGreaterThan(moment);
             await node.visit("/search", { times: 142 });
             await page.goto("/ui/overview");
             await expect(card(page, cluster.origin)).toContainText("Visitors got 161 errors");
@@ -105,7 +151,7 @@ test.describe("on one node", () => {
 
             await test.step("the link shows the same when only the history is left", async () => {
                 await page.goto("about:blank");
-                await later(2);
+                await recorded(node);
                 await cluster.kill(1, "SIGTERM");
                 await cluster.restart(1);
                 await openAfresh(page, node, `/ui/overview?t=${moment}`);
@@ -117,8 +163,8 @@ test.describe("on one node", () => {
             await test.step("a gap in the history names its cause", async () => {
                 await page.goto("about:blank");
                 await cluster.kill(1);
-                const killedAt = await later(2);
                 await cluster.restart(1);
+                const killedAt = await inGap(node);
                 await openAfresh(page, node, `/ui/overview?t=${killedAt}`);
                 await expect(page.getByTestId("past")).toContainText("It crashed or was killed");
                 await expect(page.getByLabel("Problems")).toContainText("No data is available");
@@ -209,18 +255,23 @@ test.describe("in a cluster", () => {
         await victim.visit("/search", { times: 7 });
         await node.visit("/search", { times: 2 });
         await expect(page.getByTestId("received")).toHaveText(String(cluster.origin.requests));
-        expect(await received([victim])).toBeGreaterThan(0);
+        expect(await sumOf([victim], "received")).toBeGreaterThan(0);
+        for (let i = 0; i < 30; i++) await cluster.nodes[i % 3].visit(`/post-${i}`, { times: 2 });
+        await expect.poll(() => sumOf([victim], "pages_warm")).toBeGreaterThan(0);
+        await expectWarmPages(page, cluster.nodes);
 
         cluster.origin.stop();
         await victim.visit("/search", { times: 30 });
-        const moment = (await later(7)) - 4_000;
+        await reported(node, victim.id, cluster.origin, 30);
+        const moment = await recorded(node, victim.id);
         await cluster.kill(victim.id);
         await expect(
             page.getByText("These numbers exclude n3, which did not respond."),
         ).toBeVisible();
         await expect(page.getByTestId("received")).toHaveText(
-            String(await received(cluster.nodes.slice(0, 2))),
+            String(await sumOf(cluster.nodes.slice(0, 2), "received")),
         );
+        await expectWarmPages(page, cluster.nodes.slice(0, 2));
 
         await test.step("a moment that is still loading claims nothing", async () => {
             const { promise, resolve } = Promise.withResolvers();

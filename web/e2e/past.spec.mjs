@@ -53,7 +53,7 @@ async function servePast(page, archive = ARCHIVE) {
     await page.route(/\/admin\/past/, (route) => {
         const incidents = archive
             .filter(({ kind }) => kind === "incident")
-            .map((each) => ({ ...each, node: 1, message: each.text, hint: "", course: [] }));
+            .map((each) => ({ ...each, node: 1, message: each.text, hint: "", series: [] }));
         return route.fulfill({ json: { incidents, downtimes: [] } });
     });
     await page.route(/\/admin\/events/, (route) => {

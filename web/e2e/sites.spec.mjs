@@ -173,7 +173,7 @@ test.describe("in a cluster", () => {
 
         const lost = (await node.leader()) === 3 ? 2 : 3;
         await cluster.kill(lost);
-        await expect(page.getByTestId("saved")).toContainText(`These numbers exclude n${lost}`);
+        await expect(page.getByText(`These numbers exclude n${lost}`).first()).toBeVisible();
         await expect(page.getByLabel("Problems")).toContainText(`n${lost}`);
         await expectAccessible(page);
         await purgeWholeSite(page, SITE);

@@ -164,15 +164,17 @@ export function trafficHistory(
  * The amount of recent events to load, in bytes. This is a third of the download budget for a page
  * load.
  */
-const JOURNAL_BYTES = 100_000;
+export const JOURNAL_BYTES = 100_000;
 
 /**
  * Fetches the most recent events from the node's journal, starting with a snapshot of the cluster
- * state.
+ * state. Without a limit on `bytes`, it fetches the whole journal.
  */
-export async function history(): Promise<Outcome<WireEvent[]>> {
+export async function history(bytes?: number): Promise<Outcome<WireEvent[]>> {
     try {
-        const response = await request(`/wire/history?bytes=${JOURNAL_BYTES}`);
+        const response = await request(
+            `/wire/history${bytes === undefined ? "" : `?bytes=${bytes}`}`,
+        );
         if (!response.ok) return failure(response.status, null);
         return { ok: true, value: parseLines(await response.text()).events };
     } catch {

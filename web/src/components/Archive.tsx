@@ -12,6 +12,7 @@ import { TextFilter } from "./TextFilter";
 
 const PAGE = 100;
 const MAX_ENTRIES = 4_000;
+const NONE: readonly Entry[] = [];
 const FILTERS = [
     ["", "All"],
     ["incident", "Incidents"],
@@ -36,18 +37,25 @@ export function Archive() {
     // The search covers what the rows show, which includes words that the node does not store.
     const loaded = text === "" ? limit : MAX_ENTRIES;
     const page = useArchive(`${new URLSearchParams({ kinds, limit: String(loaded) })}`);
+    // The node searches the events that are too old to be loaded.
+    const search = new URLSearchParams({ kinds, q: text.trim(), limit: String(MAX_ENTRIES) });
+    const isSearched = text !== "" && page.hasMore;
+    const older = useArchive(isSearched ? `${search}` : null);
+    const found = isSearched ? older.entries : NONE;
+    const isLoading = page.isLoading || (isSearched && older.isLoading);
+    const error = page.error || (isSearched ? older.error : "");
     // biome-ignore lint/correctness/useExhaustiveDependencies: the journal changes with `revision`.
     const archived = useMemo(() => journal.events.findLast(isArchived), [journal, revision]);
     // biome-ignore lint/correctness/useExhaustiveDependencies: only `archived` events change the rows.
     const rows = useMemo(
         () =>
-            latestEntries(page.entries, journal.events)
+            latestEntries([...page.entries, ...found], journal.events)
                 .filter(({ kind }) => kinds === "" || kinds.includes(kind))
                 .map((entry) => rowOf(entry, Math.max(entry.until, journal.state.t)))
                 .filter((row) =>
                     `${row.text} ${row.note}`.toLowerCase().includes(text.trim().toLowerCase()),
                 ),
-        [journal, archived, page, kinds, text],
+        [journal, archived, page, found, kinds, text],
     );
     const days = [...Map.groupBy(rows.slice(0, limit), ({ t }) => DAY.format(t))];
     const hasMore = rows.length > limit || (page.hasMore && loaded < MAX_ENTRIES);
@@ -71,8 +79,8 @@ export function Archive() {
     );
     return (
         <Panel title="Last 90 days" actions={filters} className="archive" padded>
-            {page.error === "" ? null : <p role="alert">{page.error}</p>}
-            {days.length > 0 || page.isLoading || page.error !== "" ? null : (
+            {error === "" ? null : <p role="alert">{error}</p>}
+            {days.length > 0 || isLoading || error !== "" ? null : (
                 <p className="calm">No matching events.</p>
             )}
             {days.map(([day, entries]) => (
@@ -85,10 +93,10 @@ export function Archive() {
                     </ol>
                 </div>
             ))}
-            {page.hasMore && loaded === MAX_ENTRIES && !page.isLoading ? (
+            {page.hasMore && limit === MAX_ENTRIES && !page.isLoading ? (
                 <p className="soft">
-                    Only the latest {count(MAX_ENTRIES)} events are loaded. Choose a type to reach
-                    older ones.
+                    Only the latest {count(MAX_ENTRIES)} events are loaded. Filter by type to see
+                    older events.
                 </p>
             ) : null}
             {hasMore && limit < MAX_ENTRIES ? (

@@ -1,6 +1,6 @@
 import { type KeyboardEvent, useMemo } from "react";
 import { countdown } from "../domain/countdown";
-import { logIndex, nodeName } from "../domain/format";
+import { logIndex, nodeName, nodeNames } from "../domain/format";
 import { type GraphLayout, layoutZones, NARROW, WIDE } from "../domain/graphLayout";
 import { originNames, shortOrigin } from "../domain/routes";
 import { type ClusterState, displayedRole } from "../domain/state";
@@ -132,7 +132,7 @@ function GraphTable({ state }: { state: ClusterState }) {
                             <td>{displayedRole(node, state.leader)}</td>
                             <td>{node.term}</td>
                             <td>{logIndex(node.commit)}</td>
-                            <td>{node.misses.map(nodeName).join(", ") || "none"}</td>
+                            <td>{nodeNames(node.misses) || "none"}</td>
                         </tr>
                     ))}
                 </tbody>

@@ -1,15 +1,7 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
 import { duration, nodeNames, timeBefore } from "../domain/format";
-import {
-    effectOf,
-    failingUrl,
-    keyOf,
-    kindOf,
-    namesReporter,
-    type Problem,
-    usesOrigin,
-} from "../domain/problems";
+import { effectOf, failingUrl, keyOf, kindOf, type Problem, usesOrigin } from "../domain/problems";
 import { shellQuote } from "../domain/shellQuote";
 import { type Site, type SiteTraffic, siteName, withoutCertificate } from "../domain/siteTraffic";
 import { reporting, silent } from "../domain/state";
@@ -51,7 +43,6 @@ export function Problems({ problems, top, found, lastEndedAt, onChosen }: Proble
     return problems.map((problem) => {
         const isOrigin = kindOf(problem) === "origin-failing";
         const failing = isOrigin && top !== null ? failingUrl(top, problem.subject) : null;
-        const isAnonymous = state.nodes.length > 1 && !namesReporter(problem);
         return (
             <article key={keyOf(problem)} className="problem">
                 <h3 className={problem.severity === "error" ? "bad" : "warn"}>
@@ -61,7 +52,7 @@ export function Problems({ problems, top, found, lastEndedAt, onChosen }: Proble
                     </time>
                 </h3>
                 <p>
-                    {isAnonymous ? `Seen by ${nodeNames(problem.nodes)}. ` : null}
+                    {state.nodes.length > 1 ? `Seen by ${nodeNames(problem.nodes)}. ` : null}
                     {effectOf(problem)} {problem.hint}
                 </p>
                 {failing === null ? null : (

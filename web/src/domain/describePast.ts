@@ -7,11 +7,13 @@ const KEPT_MS = 7 * 86_400_000;
 export function describePast(past: Past, t: number): string {
     if (past.failure !== null) return `The history could not be loaded. ${past.failure}`;
     if (isRecorded(past, t)) {
-        return `History is available for traffic, origins, nodes and problems, in steps of ${duration(past.history.stepMs)}.`;
+        return `History is available for traffic, origins, nodes and problems, in steps of ${duration(past.history.stepMs)}. The counts of problems are estimates.`;
     }
     const { missing } = past.history;
     const others =
-        missing.length === 0 ? "" : ` ${nodeNames(missing)} may have it, but did not respond.`;
+        missing.length === 0
+            ? ""
+            : ` ${nodeNames(missing)} did not respond, and may have the missing history.`;
     return `${nodeName(past.present.self)} has no history for that time.${causeOfGap(past, t)}${others}`;
 }
 
@@ -22,10 +24,10 @@ function causeOfGap({ present, downtimes }: Past, t: number): string {
     const started = clockOn(downtime.until, t);
     switch (downtime.cause) {
         case "new":
-            return ` Its first recorded start was at ${started}.`;
+            return ` It was started at ${started}.`;
         case "stopped":
             return ` It was stopped at ${clockOn(downtime.since, t)} and started again at ${started}.`;
         case "killed":
-            return ` It crashed or was killed, which loses up to a minute of history, and started again at ${started}.`;
+            return ` It crashed or was killed, and restarted at ${started}. Up to a minute of history before a crash is lost.`;
     }
 }

@@ -45,7 +45,7 @@ export function latestEntries(loaded: readonly Entry[], events: readonly WireEve
     return [...byId.values()].flat().sort((a, b) => b.since - a.since);
 }
 
-export function isOpenAt(entry: Entry, t: number): boolean {
+function isOpenAt(entry: Entry, t: number): boolean {
     return entry.kind === "incident" && entry.since <= t && (entry.open || t < entry.until);
 }
 

@@ -2,7 +2,7 @@ import { counted, NO_DATA, percent, perSecond, timeBefore } from "./format";
 import { kindOf, type Problem } from "./problems";
 import { shortOrigin } from "./routes";
 import { type Share, shareCounts, sharePercent } from "./siteTraffic";
-import { cachedShare, type Outcomes } from "./traffic";
+import { cachedFraction, type Outcomes } from "./traffic";
 import type { Traffic } from "./trafficNow";
 
 export interface Headline {
@@ -54,7 +54,7 @@ function originsSentence({ origins }: Traffic): string {
     if (origins.length === 0) return "No origins are configured.";
     return origins.every(({ isContacted }) => isContacted)
         ? "All origins are up."
-        : "No origin is known to be failing.";
+        : "No origin failures have been seen.";
 }
 
 function lead(day: Share | "loading"): string {
@@ -73,7 +73,7 @@ function volume(traffic: Traffic, minute: Traffic): string {
     if (requests === 0) return "No requests in the last minute.";
     if (requests >= FEW)
         return `${requests} requests in the last minute, ${wholePercent(by)} from cache.`;
-    const cached = Math.round((cachedShare(by) ?? 0) * requests);
+    const cached = Math.round((cachedFraction(by) ?? 0) * requests);
     const noun = requests === 1 ? "request" : "requests";
     return `${requests} ${noun} in the last minute, ${cached} from cache.`;
 }
@@ -83,7 +83,7 @@ function volume(traffic: Traffic, minute: Traffic): string {
  * shown only if there were no misses.
  */
 function wholePercent(by: Outcomes): string {
-    const share = cachedShare(by);
+    const share = cachedFraction(by);
     return percent(share === null ? null : Math.floor(share * 100) / 100, 0);
 }
 

@@ -35,16 +35,6 @@ export function metricText(metrics: Metrics | null, section: string, name: strin
     return typeof value === "string" ? value : "";
 }
 
-/** Sums a metric over the nodes that report it. Returns null if no node reports it. */
-export function total(all: readonly (Metrics | null)[], name: string): number | null {
-    let sum: number | null = null;
-    for (const metrics of all) {
-        const value = metric(metrics, name);
-        if (value !== null) sum = (sum ?? 0) + value;
-    }
-    return sum;
-}
-
 /** Divides `part` by `whole`. Returns null if either value is missing or `whole` is zero. */
 export function ratio(part: number | null, whole: number | null): number | null {
     return part === null || whole === null || whole === 0 ? null : part / whole;

@@ -3,6 +3,7 @@ import type { Metrics, NodeView } from "../api/wire.gen";
 import type { Entry } from "./happenings";
 import type { History, NodeHistory } from "./history";
 import { type ClusterState, EMPTY_SLAB, nodeOf, unknownNode } from "./state";
+import { REPORTED_WITHIN_MS } from "./traffic";
 import type { Interval } from "./trafficSeries";
 
 /** How much history is loaded before and after the requested time, in milliseconds. */
@@ -25,13 +26,14 @@ interface Incident {
     severity: string;
     message: string;
     hint: string;
+    own: boolean;
     since: number;
     until: number;
     /** The counts over time. They grow evenly between these points, and are unknown beyond them. */
-    course: readonly Counts[];
+    series: readonly Counts[];
 }
 
-/** The time before a start of the node serving the dashboard. */
+/** A period during which the node serving the dashboard was not running. */
 export interface Downtime {
     since: number;
     until: number;
@@ -69,12 +71,6 @@ export function readArchived(value: unknown): Archived {
 export function isRecorded({ history }: Past, t: number): boolean {
     return history.nodes.some((node) => hasCounts(node, t));
 }
-
-/**
- * How long a node's counts stay valid. A peer that nobody watches reports only every ten seconds,
- * so the history of the last seconds may lack it.
- */
-const REPORT_MS = 11_000;
 
 function hasCounts({ counts }: NodeHistory, t: number, graceMs = 0): boolean {
     return counts.some(({ from, to }) => from <= t && t <= to + graceMs);
@@ -149,7 +145,7 @@ function viewAt(past: Past, node: number, t: number): NodeView {
     const isDown = observedAt(past, t).some(({ id }) => id === `node-down:n${node}`);
     const history = past.history.nodes.find((each) => each.node === node);
     const isKnown =
-        history !== undefined && isRecorded(past, t) && hasCounts(history, t, REPORT_MS);
+        history !== undefined && isRecorded(past, t) && hasCounts(history, t, REPORTED_WITHIN_MS);
     const { id, raft, edge, zone, kind } = nodeOf(past.present, node) ?? unknownNode(node);
     return {
         ...{ id, raft, edge, zone, kind, version: "", role: "unknown" },
@@ -180,17 +176,17 @@ function statsAt(past: Past, node: NodeHistory, t: number): Metrics {
     return {
         ...sections,
         origins: origins.filter(({ routes, requests }) => routes.length > 0 || requests > 0),
-        problems: problems.map(({ id, severity, since, message, hint, course }) => {
+        problems: problems.map(({ id, severity, since, message, hint, own, series }) => {
             const subject = id.replace(/^[^:]*:?/, "");
-            return { id, severity, subject, since, message, hint, ...countsAt(course, t) };
+            return { id, severity, subject, since, message, hint, own, ...countsAt(series, t) };
         }),
     };
 }
 
 /** Returns the counts that a problem had at time `t`, or nothing if they are unknown. */
-function countsAt(course: readonly Counts[], t: number): Partial<Counts> {
-    const before = course.findLast((point) => point.t <= t);
-    const after = course.find((point) => point.t >= t);
+function countsAt(series: readonly Counts[], t: number): Partial<Counts> {
+    const before = series.findLast((point) => point.t <= t);
+    const after = series.find((point) => point.t >= t);
     if (before === undefined || after === undefined) return {};
     const share = after === before ? 0 : (t - before.t) / (after.t - before.t);
     const at = (name: keyof Counts) =>

@@ -29,13 +29,24 @@ export interface Totals {
     copied_bytes: number;
 }
 
+interface NodeReport {
+    node: string;
+    prefetching: boolean;
+    model: string;
+    model_problem: string;
+    /** The hit ratio of the node's PPO agent, once the node has evicted something. */
+    hit_ratio?: number | null;
+    /** The agent's training steps, if the node has an agent. */
+    updates?: number | null;
+}
+
 /** The response to GET /admin/prediction. */
 export interface PredictionReport {
     total: Totals;
     /** The time that refreshes may take from each origin in a day, and what they have taken. */
     allowed_seconds: number;
     spent_seconds: Readonly<Record<string, number>>;
-    nodes: readonly { node: string; prefetching: boolean; model: string; model_problem: string }[];
+    nodes: readonly NodeReport[];
     missing_nodes: readonly number[];
 }
 

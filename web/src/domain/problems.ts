@@ -1,7 +1,6 @@
 import { isObject } from "../api/wire";
-import { counted, nodeName } from "./format";
+import { counted } from "./format";
 import { metric } from "./metrics";
-import { shortOrigin } from "./routes";
 import type { Site, SiteTraffic } from "./siteTraffic";
 import { type ClusterState, type NodeState, reporting } from "./state";
 
@@ -21,7 +20,9 @@ export interface Problem {
     /** The errors and stale pages that visitors have got because of it, as far as they are known. */
     errors: number;
     stale: number;
-    /** The nodes that report this message. */
+    /** Whether it concerns the reporting node itself. */
+    own: boolean;
+    /** The nodes that report it. */
     nodes: readonly number[];
     message: string;
     hint: string;
@@ -39,20 +40,9 @@ export function kindOf({ id }: Problem): string {
     return id.split(":")[0] ?? id;
 }
 
-/**
- * Returns a key that is the same for duplicates of a problem. Each node finds personalized pages on
- * its own, so those problems are duplicates only if their messages match too. The same holds for
- * the problems in which a node names itself.
- */
-export function keyOf(problem: Problem): string {
-    const { id, message } = problem;
-    const isOwn = kindOf(problem) === "page-personalized" || namesReporter(problem);
-    return isOwn ? `${id} ${message}` : id;
-}
-
-/** Returns whether a problem's message begins with the name of the node that reports it. */
-export function namesReporter({ message, nodes }: Problem): boolean {
-    return nodes.some((id) => /^n\d+/.exec(message)?.[0] === nodeName(id));
+/** Returns a key that is the same for duplicates of a problem. */
+export function keyOf({ id, own, message }: Problem): string {
+    return own ? `${id} ${message}` : id;
 }
 
 function problemsOf({ id, metrics }: NodeState): Problem[] {
@@ -65,6 +55,7 @@ function problemsOf({ id, metrics }: NodeState): Problem[] {
         count: metric(row, "count"),
         errors: metric(row, "errors") ?? 0,
         stale: metric(row, "stale") ?? 0,
+        own: row.own === true,
         nodes: [id],
         message: String(row.message ?? ""),
         hint: String(row.hint ?? ""),
@@ -83,8 +74,8 @@ export function problemsAt(state: ClusterState): readonly Problem[] {
         all.set(keyOf(problem), known === undefined ? problem : merged(known, problem));
     }
     const list = [...all.values()].sort((a, b) => rank(a) - rank(b) || a.since - b.since);
-    // Omit the general problem about visitor errors if a failing origin already explains them.
-    const hasReason = list.some((each) => kindOf(each) === "origin-failing");
+    // Omit the general problem about visitor errors if a failing origin has counted them.
+    const hasReason = list.some((each) => kindOf(each) === "origin-failing" && each.errors > 0);
     return list.filter((each) => !hasReason || kindOf(each) !== "visitor-errors");
 }
 
@@ -96,7 +87,7 @@ function merged(one: Problem, other: Problem): Problem {
         count: one.count === null || other.count === null ? null : one.count + other.count,
         errors: one.errors + other.errors,
         stale: one.stale + other.stale,
-        nodes: [one, other].flatMap((each) => (each.message === worst.message ? each.nodes : [])),
+        nodes: [...one.nodes, ...other.nodes],
     };
 }
 
@@ -107,12 +98,15 @@ function rank(problem: Problem): number {
 
 /** Describes what visitors have got because of a problem, or returns "" if nothing is known. */
 export function effectOf({ count, errors, stale }: Problem): string {
-    if (count === null || errors + stale === 0) return "";
-    return `Visitors got ${counted(errors, "error")} and ${counted(stale, "stale page")}.`;
+    const parts = [
+        ...(errors > 0 ? [counted(errors, "error")] : []),
+        ...(stale > 0 ? [counted(stale, "stale page")] : []),
+    ];
+    return count === null || parts.length === 0 ? "" : `Visitors got ${parts.join(" and ")}.`;
 }
 
 export function usesOrigin({ hosts }: Site, origin: string): boolean {
-    return hosts.some((host) => host.origins.map(shortOrigin).includes(shortOrigin(origin)));
+    return hosts.some((host) => host.origins.includes(origin));
 }
 
 /** Returns a URL that fails on a site of the given origin, or null if none is known. */

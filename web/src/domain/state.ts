@@ -162,8 +162,8 @@ export function nodeOf(state: ClusterState, id: number): NodeState | undefined {
 }
 
 /**
- * Returns the nodes whose metrics count. The last report of a node that is down describes pages and
- * problems that no visitor can get.
+ * Returns the nodes whose metrics count. Nodes that are down are left out, because their last
+ * report is out of date.
  */
 export function reporting(state: ClusterState): NodeState[] {
     return state.nodes.filter((node) => node.up !== false && node.metrics !== null);

@@ -145,9 +145,19 @@ test("problems are those that the nodes report, with what visitors got", () => {
     ]);
     const [origin, node] = problems;
     if (origin === undefined || node === undefined) throw new Error("no problems");
-    expect(effectOf(origin)).toMatch(/^Visitors got [\d,]+ errors and 0 stale pages\.$/);
+    expect(effectOf(origin)).toMatch(/^Visitors got [\d,]+ errors\.$/);
     expect(effectOf(node)).toBe("");
     expect(problemsAt(EMPTY_STATE)).toEqual([]);
+});
+
+test("errors are listed on their own unless a failing origin has counted them", () => {
+    const listed = (errors: number) => {
+        const problems = [{ id: "origin-failing:a", errors }, { id: "visitor-errors" }];
+        const nodes = OUTAGE.nodes.map((node) => ({ ...node, metrics: { problems } }));
+        return problemsAt({ ...OUTAGE, nodes }).map(({ id }) => id);
+    };
+    expect(listed(0)).toEqual(["origin-failing:a", "visitor-errors"]);
+    expect(listed(1)).toEqual(["origin-failing:a"]);
 });
 
 test("one node's personalized page does not hide another node's", () => {
@@ -155,7 +165,7 @@ test("one node's personalized page does not hide another node's", () => {
     if (node === undefined) throw new Error("no nodes");
     const nodes = ["/cart differs.", "/account differs.", "/account differs."].map((message) => ({
         ...node,
-        metrics: { problems: [{ id: "page-personalized:example.com", message }] },
+        metrics: { problems: [{ id: "page-personalized:example.com", own: true, message }] },
     }));
     const messages = problemsAt({ ...OUTAGE, nodes }).map(({ message }) => message);
     expect(messages).toEqual(["/cart differs.", "/account differs."]);
@@ -164,7 +174,9 @@ test("one node's personalized page does not hide another node's", () => {
 test("a node's problem with itself keeps its name, and a dead node's problems are left out", () => {
     const nodes = OUTAGE.nodes.map((node) => ({
         ...node,
-        metrics: { problems: [{ id: "lease-lost", message: `n${node.id} has lost its lease.` }] },
+        metrics: {
+            problems: [{ id: "lease-lost", own: true, message: `n${node.id} has lost its lease.` }],
+        },
     }));
     expect(problemsAt({ ...OUTAGE, nodes }).map(({ message }) => message)).toEqual([
         "n1 has lost its lease.",
@@ -177,7 +189,7 @@ test("one node's warning does not hide another node's error", () => {
     if (node === undefined) throw new Error("no nodes");
     const nodes = ["warning", "error", "warning"].map((severity) => ({
         ...node,
-        metrics: { problems: [{ id: "reload-failed", severity, message: severity, count: 1 }] },
+        metrics: { problems: [{ id: "origin-failing:a", severity, message: severity, count: 1 }] },
     }));
     expect(problemsAt({ ...OUTAGE, nodes })).toMatchObject([
         { severity: "error", message: "error", count: 3 },

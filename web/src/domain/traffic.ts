@@ -74,7 +74,7 @@ export function sumOf(by: Outcomes): number {
 }
 
 /** Returns the fraction of requests served from a cache, or null if there were no requests. */
-export function cachedShare(by: Outcomes): number | null {
+export function cachedFraction(by: Outcomes): number | null {
     const all = sumOf(by);
     return all === 0 ? null : (by.hit + by.peer + by.stale) / all;
 }
@@ -91,9 +91,11 @@ export function growth(before: number, after: number): number {
  * The time without a report after which a node is considered idle. While a client is watching, nodes
  * report every second as long as their metrics are changing.
  */
-const REPORT_MS = 2_500;
+const IDLE_MS = 2_500;
 /** The minimum interval between a node's reports while no client is watching an event stream. */
 const SPARSE_MS = 10_000;
+/** How long it can take until every node has reported its metrics. */
+export const REPORTED_WITHIN_MS = SPARSE_MS + 1_000;
 
 /** A node's metrics at the start and end of a time range. */
 export interface Change {
@@ -124,7 +126,7 @@ export function changeOf(
         Math.abs(sample.t - begin) < Math.abs(best.t - begin) ? sample : best,
     );
     if (first === last) return null;
-    const isQuiet = !isSparse && now - last.t > REPORT_MS;
+    const isQuiet = !isSparse && now - last.t > IDLE_MS;
     const ms = isQuiet ? windowMs : last.t - first.t;
     return { from: first.metrics, to: last.metrics, seconds: Math.max(1, ms / 1000) };
 }

@@ -8,7 +8,7 @@ import { ForecastBars, Lines } from "../components/PredictionCharts";
 import { RangePicker } from "../components/RequestsChart";
 import { count, counted, NO_DATA, nodeName, percent, waitingTime } from "../domain/format";
 import { columnsOf } from "../domain/history";
-import { counters, metricText, total } from "../domain/metrics";
+import { counters, metricText } from "../domain/metrics";
 import {
     CHARTED,
     forecastBins,
@@ -71,7 +71,11 @@ export function PredictScreen() {
                     title="Eviction: PPO against LRU"
                     note={<RangePicker windowMs={series.windowMs} />}
                 >
-                    <Eviction series={series} sums={sums} />
+                    {isPresent ? (
+                        ofReport((known) => <Eviction report={known} series={series} sums={sums} />)
+                    ) : (
+                        <Savings series={series} sums={sums} />
+                    )}
                 </Block>
                 <Block title="Forecasts against what happened" note="since the nodes started">
                     {ofReport((known) => (
@@ -159,15 +163,18 @@ function Summary({ report: { total, nodes } }: { report: PredictionReport }) {
     );
 }
 
-function Eviction({ series, sums }: { series: Series; sums: readonly number[] }) {
+interface Charted {
+    series: Series;
+    sums: readonly number[];
+}
+
+function Eviction({ report, series, sums }: Charted & { report: PredictionReport }) {
     const nodes = reporting(useView().state);
-    const all = nodes.map((each) => each.metrics);
-    const updates = total(all, "predict.policy_updates");
-    const [saved, savedByLru] = savedShares(sums);
-    if (nodes.length === 0) return <Loading />;
-    if (updates === null)
+    const agents = report.nodes.filter(({ updates }) => typeof updates === "number");
+    const hasEvicted = agents.some(({ hit_ratio }) => typeof hit_ratio === "number");
+    if (agents.length === 0)
         return <p className="calm">No node reports a PPO agent. It runs with --eviction ppo.</p>;
-    if (!total(all, "storage.evictions") && rateOf(sums, "storage.evictions") === 0) {
+    if (!hasEvicted && rateOf(sums, "storage.evictions") === 0) {
         return (
             <p className="calm">
                 The cache has not had to evict anything yet. The comparison appears once it is full,
@@ -175,6 +182,26 @@ function Eviction({ series, sums }: { series: Series; sums: readonly number[] })
             </p>
         );
     }
+    const updates = agents.reduce((sum, each) => sum + (each.updates ?? 0), 0);
+    return (
+        <>
+            <Savings series={series} sums={sums} />
+            <p>The agent has taken {counted(updates, "training step")}.</p>
+            {nodes.map(({ id, metrics }) => {
+                const live = metricText(metrics, "predict", "policy_live");
+                return live === "" || live === "ppo" ? null : (
+                    <p key={id} className="soft">
+                        {nodeName(id)} is currently using {live}, because its agent fell behind.
+                    </p>
+                );
+            })}
+        </>
+    );
+}
+
+/** Compares what the cache saved in the charted period with what LRU would have saved. */
+function Savings({ series, sums }: Charted) {
+    const [saved, savedByLru] = savedShares(sums);
     if (saved === null) return <p className="calm">No requests were compared in this period.</p>;
     return (
         <>
@@ -188,17 +215,8 @@ function Eviction({ series, sums }: { series: Series; sums: readonly number[] })
             />
             <p>
                 In this period, the cache saved <b>{percent(saved)}</b> of the origin's cost. LRU
-                would have saved <b>{percent(savedByLru)}</b> on the same requests. The agent has
-                taken {counted(updates, "training step")}.
+                would have saved <b>{percent(savedByLru)}</b> on the same requests.
             </p>
-            {nodes.map(({ id, metrics }) => {
-                const live = metricText(metrics, "predict", "policy_live");
-                return live === "" || live === "ppo" ? null : (
-                    <p key={id} className="soft">
-                        {nodeName(id)} is currently using {live}, because its agent fell behind.
-                    </p>
-                );
-            })}
         </>
     );
 }

@@ -6,6 +6,7 @@ import { Audits, useAudits } from "../components/Audit";
 import { ChangeDialog } from "../components/ChangeDialog";
 import { Findings } from "../components/Findings";
 import { Link } from "../components/Link";
+import { MissingNodes } from "../components/MissingNodes";
 import { Empty, Failed, Loading } from "../components/PanelState";
 import { CurrentProblems } from "../components/Problems";
 import { PurgeDialog } from "../components/PurgeDialog";
@@ -15,7 +16,7 @@ import { SiteDialog } from "../components/SiteDialog";
 import { TableScroll } from "../components/TableScroll";
 import { TopList } from "../components/TopList";
 import { removeSite } from "../domain/changes";
-import { bytes, count, duration, nodeName } from "../domain/format";
+import { bytes, count, duration } from "../domain/format";
 import {
     describeSavings,
     type ListName,
@@ -200,19 +201,15 @@ function Choice({ label, name, value, choices }: ChoiceProps) {
 }
 
 function Saved({ traffic, period }: { traffic: SiteTraffic; period: string }) {
-    const missing = traffic.missing_nodes.map(nodeName).join(", ");
     return (
-        <p className="savings" data-testid="saved">
-            {traffic.sites.length === 0
-                ? "No sites are configured yet."
-                : describeSavings(totalOf(traffic.sites), period)}
-            {missing === "" ? null : (
-                <span className="warn">
-                    {" "}
-                    These numbers exclude {missing}, which did not respond.
-                </span>
-            )}
-        </p>
+        <>
+            <p className="savings" data-testid="saved">
+                {traffic.sites.length === 0
+                    ? "No sites are configured yet."
+                    : describeSavings(totalOf(traffic.sites), period)}
+            </p>
+            <MissingNodes nodes={traffic.missing_nodes} />
+        </>
     );
 }
 

@@ -1,11 +1,11 @@
-import { history } from "../api/http";
+import { history, JOURNAL_BYTES } from "../api/http";
 import type { WireEvent } from "../api/wire";
 import { type Connection, WireStream } from "../api/wireStream";
 import { DEFAULT_CAPACITY, EventLog } from "../domain/eventLog";
 import { findIdlePeriods, type IdlePeriod, isImportant } from "../domain/importance";
 import { BEFORE_MS, isRecorded, type Past, pastEvents } from "../domain/pastEvents";
 import { readRecording, writeRecording } from "../domain/recording";
-import { fetchPast, nearestEvent, wholeJournal } from "./past";
+import { fetchPast, nearestEvent } from "./past";
 import { Player, SPEEDS } from "./player";
 import { FIRST_VIEW, type View } from "./view";
 
@@ -16,7 +16,7 @@ import { FIRST_VIEW, type View } from "./view";
 const PUBLISH_MS = 100;
 /** How far back the events must reach before a point in time for its rates to be computed. */
 const LEAD_MS = 15_000;
-/** How far back they must reach for earlier events to make no difference to any figure. */
+/** The span of events that the one-minute figures need before a moment. */
 const FULL_LEAD_MS = 75_000;
 /**
  * How long a hidden tab keeps its connection open. It disconnects after that because browsers allow
@@ -222,7 +222,7 @@ export class Dashboard {
     /** Loads events from before the page was opened, to fill the charts and the timeline. */
     private async backfill(): Promise<void> {
         const { journal } = this;
-        const outcome = await history();
+        const outcome = await history(JOURNAL_BYTES);
         if (this.journal !== journal) return;
         this.prepend(outcome.ok ? outcome.value : []);
         if (this.view.pendingTime !== null) await this.goTo(this.view.pendingTime);
@@ -276,16 +276,16 @@ export class Dashboard {
     }
 
     private async load(t: number): Promise<void> {
-        // Dragging the timeline asks for many times, so remember only the latest.
+        // Dragging the timeline requests many moments, so load only the latest.
         this.set({ pendingTime: t });
         if (this.isLoadingPast) return;
         this.isLoadingPast = true;
         const { journal } = this;
         if (this.wholeJournal !== journal) {
-            const older = await wholeJournal();
-            if (older !== null && this.journal === journal) {
+            const older = await history();
+            if (older.ok && this.journal === journal) {
                 this.wholeJournal = journal;
-                this.prepend(older);
+                this.prepend(older.value);
             }
         }
         const past = this.isInJournal(t) ? null : await fetchPast(t, journal.state);

@@ -1,16 +1,8 @@
-import { archive, call, type Outcome, request, trafficHistory } from "../api/http";
-import { parseLines, type WireEvent } from "../api/wire";
+import { archive, call, type Outcome, trafficHistory } from "../api/http";
 import { happenings, readEntries } from "../domain/happenings";
 import { readHistory } from "../domain/history";
 import { AFTER_MS, BEFORE_MS, type Past, readArchived } from "../domain/pastEvents";
 import type { ClusterState } from "../domain/state";
-
-/** Fetches everything that the node's journal still holds, or returns null if that fails. */
-export function wholeJournal(): Promise<WireEvent[] | null> {
-    return request("/wire/history")
-        .then(async (response) => (response.ok ? parseLines(await response.text()).events : null))
-        .catch(() => null);
-}
 
 /** Fetches what the nodes have recorded about the minutes around time `t`. */
 export async function fetchPast(t: number, present: ClusterState): Promise<Past> {

@@ -12,7 +12,7 @@ import {
 
 import { type Problem, problemsAt } from "../domain/problems";
 import { samplesIn } from "../domain/samples";
-import { OUTCOMES, outcomeCounts } from "../domain/traffic";
+import { OUTCOMES, outcomeCounts, REPORTED_WITHIN_MS } from "../domain/traffic";
 import { type Traffic, trafficAt } from "../domain/trafficNow";
 import { binned, type Interval, type Point, ratesOver } from "../domain/trafficSeries";
 import { useDashboard, useDisplayedSecond, useLocation, useView } from "./hooks";
@@ -62,8 +62,6 @@ const LONGER_MS: Readonly<Record<string, number>> = {
 };
 export const LONGER_RANGES = Object.keys(LONGER_MS);
 const POINTS = 150;
-/** How long after the first event it can take until every node has reported its metrics. */
-const SPARSE_MS = 11_000;
 
 function rangeFor(knownMs: number): number {
     return RANGES_MS.find((range) => range >= knownMs) ?? QUARTER_MS;
@@ -102,7 +100,7 @@ export function useSeries(
         const span = { end: state.t, windowMs, points };
         const recent = ratesOver(samplesIn(events, position, windowMs), span, ofMetrics);
         return {
-            points: filled(recent, binned(ofHistory(history), span), range[0] + SPARSE_MS),
+            points: filled(recent, binned(ofHistory(history), span), range[0] + REPORTED_WITHIN_MS),
             end: state.t,
             windowMs,
         };

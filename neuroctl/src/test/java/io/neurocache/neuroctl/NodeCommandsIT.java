@@ -11,6 +11,9 @@ import com.sun.net.httpserver.HttpServer;
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.cluster.admin.PredictionReport;
+import io.neurocache.cluster.admin.PredictionReport.Checked;
+import io.neurocache.cluster.admin.PredictionReport.Gain;
 import io.neurocache.cluster.client.FakeServer;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
@@ -43,6 +46,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -177,6 +182,9 @@ class NodeCommandsIT {
         assertThat(lines.get(0)).endsWith("incident  A. Still ongoing. Look. (seen by n1, n2)");
         assertThat(lines.get(1)).endsWith("purge     Purged \\u001b[2J");
         assertThat(lines.get(2)).contains("A. Visitors got 253 errors. Ended at 19");
+        pages.put("/wire", "event: archived\ndata: {" + ended + ",\"interrupted\":true}\n\n");
+        assertEquals(4, run("events"), "the stream ended");
+        assertThat(out.toString(UTF_8)).contains("253 errors. Last reported at 19");
 
         assertEquals(
                 0,
@@ -618,23 +626,23 @@ class NodeCommandsIT {
         assertEquals(2, run("config", "reload", "--all", "--edge", address()));
     }
 
+    private void reportPrediction(boolean isOn, @Nullable Double hits, @Nullable Double lruHits) {
+        var mechanisms = new TreeMap<>(Map.of("refresh", new Gain(10, 20), "stale", new Gain(5, 4)));
+        var forecasts = Map.of("0-20", new Checked(0, 0, 0, null, null), "20-40", new Checked(10, 2.5, 3, 0.25, 0.3));
+        var total = new PredictionReport.Totals(mechanisms, new Gain(15, 24), forecasts, 480, 390, 100, 70, 2, 4, 0);
+        var node = new PredictionReport.Node("n1", isOn, "rate", "no library", "ppo", hits, lruHits, 7.0);
+        var report = new PredictionReport(total, 3600, Map.of("shop", 90.0), List.of(node), List.of(2));
+        pages.put("/admin/prediction", AdminJson.write(report));
+    }
+
     @Test
     void statusReportsPredictionSavings() {
-        String report =
-                """
-                {"allowed_seconds":3600,"spent_seconds":{"shop":90},"missing_nodes":[2],"total":{
-                "mechanisms":{"refresh":{"waits_avoided":10,"origin_requests":20},
-                "stale":{"waits_avoided":5,"origin_requests":4}},"all":{"waits_avoided":15},
-                "received":100,"received_for_visitors":70,"received_for_polls":2,
-                "received_for_others":4,"forecasts":{"0-20":{"checked":0},
-                "20-40":{"checked":10,"expected_share":0.25,"visited_share":0.3}}},
-                "nodes":[{"node":"n1","prefetching":true,"model":"rate","eviction":"ppo",
-                "model_problem":"no library","updates":7%s}]}
-                """;
-        pages.put("/admin/prediction", report.formatted(""));
+        reportPrediction(true, null, null);
         assertEquals(0, run("predict", "status"), err::toString);
         assertEquals(
                 """
+                Warm pages: 390 of 480
+
                 Since the nodes started:
                 MECHANISM   WAITS_AVOIDED  ORIGIN_REQUESTS
                 refresh     10             20
@@ -658,27 +666,13 @@ class NodeCommandsIT {
                 """,
                 out.toString(UTF_8));
         assertThat(err.toString(UTF_8)).contains("n2 is missing from this report");
-        pages.put(
-                "/admin/prediction",
-                report.formatted(",\"hit_ratio\":0.861,\"hit_ratio_lru\":0.8"));
+        reportPrediction(true, 0.861, 0.8);
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("ppo       86.1  80.0");
-        pages.put("/admin/prediction", report.formatted("").replace("true", "false"));
+        reportPrediction(false, null, null);
         assertEquals(0, run("predict", "status", "--json"));
         assertEquals(0, run("predict", "status"));
         assertThat(out.toString(UTF_8)).as(out::toString).contains("neuroctl predict on");
-    }
-
-    @Test
-    void predictionStatusBeginsWithTheWarmPages() {
-        pages.put(
-                "/admin/prediction",
-                """
-                {"spent_seconds":{},"nodes":[{"prefetching":true}],
-                "total":{"pages":480,"warm_pages":390,"mechanisms":{},"all":{},"forecasts":{}}}
-                """);
-        assertEquals(0, run("predict", "status"), err::toString);
-        assertThat(out.toString(UTF_8)).startsWith("Warm pages: 390 of 480\n");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.neurocache.neuroctl.command.FindingText;
 import io.neurocache.neuroctl.command.HostArgument;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
+import io.neurocache.neuroctl.command.ShareText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,7 +155,7 @@ public final class TopCommand implements Action.OnEdge {
     private static List<?> row(SiteTraffic site) {
         return List.of(
                 site.site(),
-                site.share().cell(),
+                ShareText.cell(site.share()),
                 Output.size(site.bytes()),
                 Output.size(site.savedBytes()),
                 site.savedMs() == 0 ? "-" : Output.duration(site.savedMs()),

@@ -12,6 +12,7 @@ import io.neurocache.neuroctl.command.FindingText;
 import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.HostArgument;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.ShareText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,7 +115,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
                     row ->
                             List.of(
                                     row.site.host(),
-                                    row.share.cell(),
+                                    ShareText.cell(row.share),
                                     String.join(",", row.site.origins()),
                                     describe(row.site.application()),
                                     row.site.certificate()));

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Filters out reported problems that are contradicted by the members' current status. This matters
@@ -15,32 +14,6 @@ import java.util.Set;
  * outdated hint could destroy data.
  */
 record CurrentProblems(Health health) {
-    /**
-     * The kinds of problems that concern the reporting node itself. Their messages get its name
-     * unless they begin with it.
-     */
-    private static final Set<String> OWN =
-            Set.of(
-                    "no-leader",
-                    "lease-lost",
-                    "lost-disk",
-                    "removed",
-                    "repairing",
-                    "left-behind",
-                    "only-member",
-                    "origin-clock",
-                    "page-personalized",
-                    "reload-failed",
-                    "rule-cannot-match",
-                    "listen-failed",
-                    "certificate-unusable",
-                    "file-unusable",
-                    "backup-failed",
-                    "access-log-dropping",
-                    "disk-failed",
-                    "disk-full",
-                    "disk-read-only");
-
     /**
      * Returns the problems that are still current. A problem reported by several nodes is listed
      * only once, with the highest severity that any of them reports.
@@ -50,11 +23,7 @@ record CurrentProblems(Health health) {
         for (Node node : health.nodes()) {
             for (Problem problem : node.edge().problems()) {
                 if (isCurrent(problem, node)) {
-                    Problem shown = reword(problem, node);
-                    distinct.merge(
-                            OWN.contains(kind(shown)) ? shown.message() : shown.id(),
-                            shown,
-                            CurrentProblems::moreSevere);
+                    distinct.merge(problem.key(), reword(problem, node), CurrentProblems::moreSevere);
                 }
             }
         }
@@ -71,7 +40,7 @@ record CurrentProblems(Health health) {
         if (health.isSplit()) {
             // Hide node-specific problems when the nodes belong to different clusters, because each
             // side would blame the other. The health summary already reports the real cause.
-            return !OWN.contains(problem.id()) && subject.isEmpty();
+            return !(problem.own() && problem.id().equals(kind(problem))) && subject.isEmpty();
         }
         return switch (kind(problem)) {
             case "lost-disk" -> reporter.hasRole(NodeStatus.LOST_DISK);
@@ -95,12 +64,12 @@ record CurrentProblems(Health health) {
     }
 
     private Problem reword(Problem problem, Node reporter) {
-        if (OWN.contains(kind(problem)) && !problem.message().startsWith(reporter.name())) {
+        if (problem.own() && !problem.message().startsWith(reporter.name())) {
             String names =
                     health.names(node ->
-                            node.edge().problems().contains(problem) && isCurrent(problem, node));
+                            node.edge().problems().stream().map(Problem::key).anyMatch(problem.key()::equals) && isCurrent(problem, node));
             String message = names + ": " + problem.message();
-            return new Problem(problem.id(), problem.severity(), message, problem.hint());
+            return new Problem(problem.id(), problem.severity(), message, problem.hint(), true);
         }
         Optional<Node> running = subject(problem).filter(node -> node.status().isPresent());
         if (kind(problem).equals("node-down") && running.isPresent()) {
@@ -111,7 +80,7 @@ record CurrentProblems(Health health) {
                     "warning",
                     "%s is running, but %s was recently unable to reach it."
                             .formatted(running.get().name(), reporter.name()),
-                    "If this persists, check the network between them.");
+                    "If this persists, check the network between them.", false);
         }
         return problem;
     }

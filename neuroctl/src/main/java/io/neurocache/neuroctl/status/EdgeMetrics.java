@@ -35,8 +35,14 @@ record EdgeMetrics(
      *
      * @param id an identifier that is the same on every node that reports the problem
      * @param severity "error" if the problem affects visitors, or "warning" otherwise
+     * @param own whether the problem concerns the reporting node itself
      */
-    record Problem(String id, String severity, String message, String hint) {
+    record Problem(String id, String severity, String message, String hint, boolean own) {
+        /** Returns a key that is the same for duplicates of this problem. */
+        String key() {
+            return own ? id + " " + message : id;
+        }
+
         boolean isError() {
             return severity.equals("error");
         }
@@ -54,7 +60,7 @@ record EdgeMetrics(
                             "token",
                             "warning",
                             "A token is required to read the nodes' metrics.",
-                            "Run neuroctl login to provide a token."));
+                            "Run neuroctl login to provide a token.", false));
 
     private static EdgeMetrics unknown(Problem... problems) {
         double none = Double.NaN;
@@ -91,7 +97,7 @@ record EdgeMetrics(
                                 + edge
                                 + " for problems because its HTTP port is not responding.",
                         "Check that this host and the nodes can reach that port, or raise"
-                                + " --timeout."));
+                                + " --timeout.", false));
     }
 
     static EdgeMetrics of(JsonNode json) throws IOException {

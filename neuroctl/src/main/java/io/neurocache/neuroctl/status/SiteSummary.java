@@ -4,6 +4,7 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.BodySavings;
 import io.neurocache.neuroctl.command.Output;
+import io.neurocache.neuroctl.command.ShareText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +24,7 @@ final class SiteSummary {
                         ? ""
                         : " This excludes " + Output.nodes(traffic.missingNodes()) + ".";
         List<String> lines = new ArrayList<>();
-        lines.add(traffic.share().sentence() + missing);
+        lines.add(ShareText.sentence(traffic.share()) + missing);
         var sites = traffic.sites().stream().filter(site -> !site.hosts().isEmpty()).toList();
         if (sites.size() != 1 || traffic.sites().size() != 1) {
             lines.addAll(savings("", traffic.sites()));
@@ -38,7 +39,7 @@ final class SiteSummary {
     private static List<String> linesOf(SiteTraffic site) {
         String name = site.site().equals("*") ? "Default site" : "Site " + site.site();
         List<String> lines = new ArrayList<>();
-        lines.add(name + ": " + site.share().cell());
+        lines.add(name + ": " + ShareText.cell(site.share()));
         lines.addAll(savings("  ", List.of(site)));
         AdminReply.Finding obstacle = site.pages().obstacle();
         if (obstacle != null) {

@@ -9,11 +9,16 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Json;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the summary of the cluster's health. */
 public class HealthTest {
+    /** The problems in these tests that a node marks as its own. */
+    private static final Pattern OWN =
+            Pattern.compile("no-leader|lost-disk|repairing|only-member|disk-|listen-|reload-");
+
     public static NodeStatus status(int node, String role) {
         return new NodeStatus(node, "1", 5, role, 7, 1, 9, 9, 9, 0, 2, 1, 0, List.of(), 1, 1);
     }
@@ -93,7 +98,7 @@ public class HealthTest {
         assertEquals("Unhealthy: 2 of 2 nodes, leader n1 (term 7)", failing.summary());
         assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", failing.membersSummary());
         assertEquals(
-                List.of(new EdgeMetrics.Problem("origin:a", "error", "M.", "H.")),
+                List.of(new EdgeMetrics.Problem("origin:a", "error", "M.", "H.", false)),
                 failing.problems());
         Health warned = withMetrics(EdgeMetrics.of(Json.parse(problem.formatted("warning"))));
         assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", warned.summary());
@@ -102,7 +107,7 @@ public class HealthTest {
     @Test
     void oneNodesWarningDoesNotHideAnothersError() {
         for (String id : List.of("reload-failed", "certificate-expiring:a", "origin-failing:a")) {
-            var warning = new EdgeMetrics.Problem(id, "warning", "M.", "H.");
+            var warning = new EdgeMetrics.Problem(id, "warning", "M.", "H.", false);
             var edge = new EdgeMetrics(0, 0, 0, 0, 0, List.of(warning));
             var warned =
                     new Health.Node("n1", "h:1", true, Optional.of(status(1, "leader")), edge, "");
@@ -138,7 +143,7 @@ public class HealthTest {
         String json =
                 """
                 {"problems": [{"id": "page-personalized:*", "severity": "warning",
-                               "message": "%s", "hint": "H."}]}
+                               "message": "%s", "hint": "H.", "own": true}]}
                 """
                         .formatted(message);
         EdgeMetrics edge = EdgeMetrics.of(Json.parse(json));
@@ -260,7 +265,7 @@ public class HealthTest {
                 new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, 0, List.of(), 1, 1);
         List<EdgeMetrics.Problem> errors =
                 Stream.of(problems)
-                        .map(each -> new EdgeMetrics.Problem(each, "error", each, ""))
+                        .map(each -> new EdgeMetrics.Problem(each, "error", each, "", OWN.matcher(each).lookingAt()))
                         .toList();
         EdgeMetrics edge = new EdgeMetrics(0, 0, 0, 0, 0, errors);
         return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");

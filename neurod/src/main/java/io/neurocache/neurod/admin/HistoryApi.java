@@ -24,13 +24,17 @@ import java.util.concurrent.Callable;
 record HistoryApi(NodeMetrics metrics, RelayApi relay) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /** Returns whether a request is for this node's records only, as those of peers are. */
+    static boolean isLocal(Query query) throws RequestException {
+        return query.choice("local", Map.of("true", true, "false", false), "false");
+    }
+
     byte[] json(Query query) throws RequestException, InterruptedException {
         long now = System.currentTimeMillis();
         MetricsHistory.Range range = MetricsHistory.Range.of(query, now);
         HistoryPeriod period = metrics.history().period(range, now);
         int self = metrics.parts().raft().status().node();
-        boolean isLocal = query.choice("local", Map.of("true", true, "false", false), "false");
-        if (!isLocal && period.hasGaps(self, range.fromSecond(), range.toSecond())) {
+        if (!isLocal(query) && period.hasGaps(self, range.fromSecond(), range.toSecond())) {
             period = filled(period, range, self);
         }
         return AdminJson.write(period).getBytes(UTF_8);

@@ -44,6 +44,7 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.health.Problem;
+import io.neurocache.neurod.monitoring.health.Problem;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.presets.recognition.CookieReplicator;
 import io.neurocache.raft.wire.ErrorCode;
@@ -109,7 +110,8 @@ public final class OperatorHandler implements ExchangeHandler {
     private final ReloadApi reloads;
     private final BlockingRequests past = new BlockingRequests("past", 16);
 
-    // A node waits for its peers' histories, so their requests to it have a limit of their own.
+    // Peers' requests have their own limit. Otherwise, two nodes that wait for each other could use
+    // up all slots.
     private final BlockingRequests ownPast = new BlockingRequests("own-past", 16);
 
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);
@@ -250,7 +252,7 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/health/live" -> Responses.json(exchange, Map.of("live", true));
             case "/metrics.json" -> sendMetrics(exchange, Responses.JSON, metrics::json);
             case "/metrics" -> sendMetrics(exchange, PROMETHEUS, metrics::prometheus);
-            case "/metrics/history" -> sendHistory(exchange, historyApi::json);
+            case "/metrics/history" -> sendHistory(exchange, HistoryApi.isLocal(read(exchange)) ? ownPast : past, historyApi::json);
             case "/wire" -> {
                 read(exchange);
                 events.bus().stream(exchange, () -> isReader(exchange));
@@ -309,9 +311,9 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/raft" -> relayToRaftPort(exchange);
             case "/admin/relay" -> relayToEdge(exchange);
             case "/admin/events" ->
-                    sendHistory(exchange, query -> JsonRecords.bytes(events.archive().find(query)));
+                    sendHistory(exchange, past, query -> JsonRecords.bytes(events.archive().find(query)));
             case "/admin/past" ->
-                    sendHistory(exchange, query -> JsonRecords.bytes(events.archive().past(query)));
+                    sendHistory(exchange, past, query -> JsonRecords.bytes(events.archive().past(query, Problem::isOwn)));
             case "/admin/prediction" -> {
                 requireMethod(exchange, "GET", "GET, HEAD");
                 throwIfDenied(accessControl.check(LoopbackRight.METRICS, exchange.request()));
@@ -403,10 +405,9 @@ public final class OperatorHandler implements ExchangeHandler {
      * Sends JSON from the event archive or the metrics history. The body is built and compressed
      * off the event loop.
      */
-    private void sendHistory(Exchange exchange, History body) throws RequestException {
+    private void sendHistory(Exchange exchange, BlockingRequests limit, History body) throws RequestException {
         Query query = read(exchange);
-        (query.text("local").equals("true") ? ownPast : past)
-                .start(
+        limit.start(
                         exchange,
                         () ->
                                 EncodedBody.of(exchange, body.of(query))

@@ -21,6 +21,13 @@ record Finding(
         String hint,
         String setting,
         VisitorEffect effect) {
+    /** Whether all nodes that report a problem under one ID mean the same fault. */
+    enum Scope {
+        SHARED,
+        /** The fault is the reporting node's own, so another node's may have a different cause. */
+        OWN
+    }
+
     /**
      * The kinds of problems. Each kind has a default severity and a number of seconds for which a
      * finding must persist before it is reported.
@@ -30,7 +37,7 @@ record Finding(
         ORIGIN_FAILING(Severity.ERROR, 1),
         ORIGIN_OVERLOADED(Severity.ERROR, 2),
         ORIGIN_CROWDED(Severity.WARNING, 0),
-        ORIGIN_CLOCK(Severity.WARNING, 5),
+        ORIGIN_CLOCK(Severity.WARNING, 5, Scope.OWN),
         NODE_REFUSED(Severity.WARNING, 0),
         FORMS_EVERYWHERE(Severity.WARNING, 0),
         QUERIES_EVERYWHERE(Severity.WARNING, 0),
@@ -40,8 +47,8 @@ record Finding(
         REDIRECT_LOOP(Severity.WARNING, 0),
         PURGE_REFUSED(Severity.WARNING, 0),
         TOO_MANY_COOKIES(Severity.WARNING, 0),
-        PAGE_PERSONALIZED(Severity.WARNING, 0),
-        NO_LEADER(Severity.ERROR, 3),
+        PAGE_PERSONALIZED(Severity.WARNING, 0, Scope.OWN),
+        NO_LEADER(Severity.ERROR, 3, Scope.OWN),
         NODE_DOWN(Severity.ERROR, 2),
         NODE_REJECTED(Severity.ERROR, 2),
         NODE_UNREACHABLE(Severity.ERROR, 5),
@@ -50,14 +57,14 @@ record Finding(
          * This node cannot fetch from a peer. The reporting delay is long because a restarted node
          * may appear unreachable until a 15-second backoff has expired.
          */
-        PEER_UNREACHABLE(Severity.WARNING, 26),
+        PEER_UNREACHABLE(Severity.WARNING, 26, Scope.OWN),
         CLOCK(Severity.WARNING, 6),
         FENCED(Severity.ERROR, 3),
         INTERNAL_ERROR(Severity.WARNING, 0),
         EVICTION_FAILED(Severity.WARNING, 0),
         CHECK_FAILED(Severity.WARNING, 0),
         THREAD_STALLED(Severity.ERROR, 0),
-        DISK_STALLED(Severity.ERROR, 0),
+        DISK_STALLED(Severity.ERROR, 0, Scope.OWN),
         DISK_SLOW(Severity.WARNING, 30),
         SHIELD_MISSING(Severity.WARNING, 30),
         ROUTES_DIFFER(Severity.WARNING, 30),
@@ -66,32 +73,38 @@ record Finding(
         SAVE_FAILED(Severity.WARNING, 5),
         CERTIFICATE_ORDER_FAILED(Severity.WARNING, 0),
         REPLICA_LAGGING(Severity.ERROR, 1),
-        LEASE_LOST(Severity.WARNING, 5),
-        LOST_DISK(Severity.ERROR, 1),
-        REMOVED(Severity.ERROR, 1),
-        REPAIRING(Severity.WARNING, 1),
-        ONLY_MEMBER(Severity.ERROR, 0),
-        LEFT_BEHIND(Severity.ERROR, 0),
+        LEASE_LOST(Severity.WARNING, 5, Scope.OWN),
+        LOST_DISK(Severity.ERROR, 1, Scope.OWN),
+        REMOVED(Severity.ERROR, 1, Scope.OWN),
+        REPAIRING(Severity.WARNING, 1, Scope.OWN),
+        ONLY_MEMBER(Severity.ERROR, 0, Scope.OWN),
+        LEFT_BEHIND(Severity.ERROR, 0, Scope.OWN),
         OLD_MEMBER(Severity.ERROR, 0),
         SPLIT_CLUSTER(Severity.ERROR, 0),
-        DISK_FULL(Severity.ERROR, 1),
-        DISK_READ_ONLY(Severity.ERROR, 1),
-        DISK_FAILED(Severity.ERROR, 0),
+        DISK_FULL(Severity.ERROR, 1, Scope.OWN),
+        DISK_READ_ONLY(Severity.ERROR, 1, Scope.OWN),
+        DISK_FAILED(Severity.ERROR, 0, Scope.OWN),
         UPLOADS_AT_RISK(Severity.WARNING, 15),
         UPLOADS_LOST(Severity.WARNING, 0),
         CERTIFICATE_EXPIRING(Severity.WARNING, 1),
-        CERTIFICATE_UNUSABLE(Severity.ERROR, 0),
-        FILE_UNUSABLE(Severity.ERROR, 0),
-        RELOAD_FAILED(Severity.WARNING, 0),
-        RULE_CANNOT_MATCH(Severity.ERROR, 0),
-        LISTEN_FAILED(Severity.ERROR, 0),
-        BACKUP_FAILED(Severity.WARNING, 0),
-        ACCESS_LOG_DROPPING(Severity.WARNING, 1);
+        CERTIFICATE_UNUSABLE(Severity.ERROR, 0, Scope.OWN),
+        FILE_UNUSABLE(Severity.ERROR, 0, Scope.OWN),
+        RELOAD_FAILED(Severity.WARNING, 0, Scope.OWN),
+        RULE_CANNOT_MATCH(Severity.ERROR, 0, Scope.OWN),
+        LISTEN_FAILED(Severity.ERROR, 0, Scope.OWN),
+        BACKUP_FAILED(Severity.WARNING, 0, Scope.OWN),
+        ACCESS_LOG_DROPPING(Severity.WARNING, 1, Scope.OWN);
 
         final long toleratedMillis;
+        final Scope scope;
         private final Severity severity;
 
         Kind(Severity severity, int seconds) {
+            this(severity, seconds, Scope.SHARED);
+        }
+
+        Kind(Severity severity, int seconds, Scope scope) {
+            this.scope = scope;
             this.severity = severity;
             toleratedMillis = seconds * 1_000L;
         }

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A condition that needs an operator's attention, as shown by the dashboard, neuroctl and alerts.
@@ -30,6 +33,12 @@ public record Problem(
         String message,
         String hint,
         String setting) {
+    private static final Set<String> OWN_KINDS =
+            Stream.of(Finding.Kind.values())
+                    .filter(kind -> kind.scope == Finding.Scope.OWN)
+                    .map(Finding.Kind::text)
+                    .collect(Collectors.toUnmodifiableSet());
+
     /** How serious a problem is, ordered from most to least severe. */
     public enum Severity {
         /** The problem affects visitors or prevents the cluster from working. */
@@ -61,6 +70,20 @@ public record Problem(
     /** Returns the kind of problem, which is the part of the ID before the first colon. */
     public String kind() {
         return id.split(":", 2)[0];
+    }
+
+    /**
+     * Returns whether this problem concerns the reporting node itself. Clients merge the reports of
+     * several nodes by ID, but these only if their messages are equal too.
+     */
+    @JsonProperty
+    public boolean own() {
+        return isOwn(id);
+    }
+
+    /** Returns whether the problems with this ID are {@link #own}. */
+    public static boolean isOwn(String id) {
+        return OWN_KINDS.contains(id.split(":", 2)[0]);
     }
 
     /**

@@ -78,7 +78,10 @@ public record HistoryPeriod(
                 now, step, columns, originColumns, List.copyOf(merged.values()), missing);
     }
 
-    /** An interval beside a gap is incomplete, so a peer without that gap knows it better. */
+    /**
+     * Returns whether to prefer the peer's interval: this node lacks it, or has only part of it
+     * because it borders on a gap.
+     */
     private boolean isBetter(Set<Long> theirs, Set<Long> own, long time) {
         return !own.contains(time)
                 || (!own.contains(time - step) && theirs.contains(time - step))

@@ -232,8 +232,7 @@ public final class MetricsHistory {
         }
         long gap = second - last.second;
         // A longer gap between this node's own samples means that the process was paused, so the
-        // gap
-        // is left unfilled.
+        // gap is left unfilled.
         boolean wasPaused = node == self && gap > MAX_SAMPLE_GAP_SECONDS;
         int parts = wasPaused ? 1 : Math.clamp(gap, 1, MAX_SAMPLE_GAP_SECONDS);
         for (int part = 1; part <= parts; part++) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.admin.AdminJson;
 import java.io.IOException;
+import java.util.List;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -34,13 +35,19 @@ class ProblemTest {
     }
 
     @Test
+    void aFaultOfTheReportingNodeIsItsOwn() {
+        assertThat(List.of("lease-lost", "reload-failed", "disk-full:/a")).allMatch(Problem::isOwn);
+        assertThat(List.of("node-down:n2", "origin-failing:http://a")).noneMatch(Problem::isOwn);
+    }
+
+    @Test
     void hasTheDocumentedFieldsInJson() {
         Problem problem =
                 new Problem("a:b", Problem.Severity.WARNING, "b", 7, 2, 3, 4, "M.", "H.", "s=1");
         assertEquals(
                 """
                 {"id":"a:b","severity":"warning","subject":"b","since":7,"count":2,"errors":3,"stale":4,\
-                "message":"M.","hint":"H.","setting":"s=1"}\
+                "message":"M.","hint":"H.","setting":"s=1","own":false}\
                 """,
                 AdminJson.write(problem));
     }

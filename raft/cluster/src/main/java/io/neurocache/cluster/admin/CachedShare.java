@@ -33,19 +33,4 @@ public record CachedShare(long cached, long total, String noun, @Nullable Long p
     private static long sum(List<SiteTraffic> sites, ToLongFunction<SiteTraffic> count) {
         return sites.stream().mapToLong(count).sum();
     }
-
-    /** Returns the share and its counts for a table or a line about one site. */
-    public String cell() {
-        return total == 0
-                ? "no page views"
-                : "%d %% (%d of %d %ss)".formatted(percent, cached, total, noun);
-    }
-
-    /** Returns the share of the last day as a sentence. */
-    public String sentence() {
-        return total == 0
-                ? "No page views yet."
-                : "%d %% of %ss came from the cache (%d of %d in the last 24 hours)."
-                        .formatted(percent, noun, cached, total);
-    }
 }

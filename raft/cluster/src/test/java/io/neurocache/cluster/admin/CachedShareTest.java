@@ -22,10 +22,10 @@ class CachedShareTest {
 
     @Test
     void countsThePageViewsOfAllSitesWhateverTheirFilesDo() throws IOException {
-        assertThat(traffic(BLOG).share().cell()).isEqualTo("66 % (2 of 3 page views)");
-        assertThat(traffic(BLOG, SHOP, BUCKET).share().cell())
-                .isEqualTo("50 % (2 of 4 page views)");
-        assertThat(traffic(BUCKET).share().cell()).isEqualTo("90 % (9 of 10 requests)");
+        assertThat(traffic(BLOG).share()).isEqualTo(new CachedShare(2, 3, "page view", 66L));
+        assertThat(traffic(BLOG, SHOP, BUCKET).share())
+                .isEqualTo(new CachedShare(2, 4, "page view", 50L));
+        assertThat(traffic(BUCKET).share()).isEqualTo(new CachedShare(9, 10, "request", 90L));
     }
 
     @Test

@@ -54,13 +54,7 @@ final class Entries {
                 entries.add(next);
             }
         }
-        long countedSince =
-                reports.stream()
-                        .filter(each -> !each.course().isEmpty())
-                        .mapToLong(each -> each.entry().since())
-                        .min()
-                        .orElse(Long.MAX_VALUE);
-        return attributeErrorsToOrigins(entries, countedSince);
+        return withoutExplainedErrors(entries);
     }
 
     static boolean reaches(Archived entry, long millis) {
@@ -98,44 +92,21 @@ final class Entries {
     }
 
     /**
-     * Folds the errors sent to clients into the origin failure that caused them, so that an outage
-     * appears as one incident instead of two.
-     *
-     * @param countedSince the time from which origin failures have counted their own errors. An
-     *     earlier one inherits the errors of all sites, because its report has none.
+     * Leaves out the errors sent to clients if an origin failure has counted them, so that an
+     * outage appears as one incident instead of two.
      */
-    private static List<Archived> attributeErrorsToOrigins(
-            List<Archived> entries, long countedSince) {
-        List<Archived> kept = new ArrayList<>();
-        int cause = -1;
-        for (Archived entry : entries) {
-            if (entry.id().startsWith("origin-failing:")) {
-                if (!kept.isEmpty() && explains(entry, kept.getLast(), countedSince)) {
-                    entry = folded(entry, kept.removeLast(), countedSince);
-                }
-                cause = kept.size();
-            } else if (cause >= 0 && explains(kept.get(cause), entry, countedSince)) {
-                kept.set(cause, folded(kept.get(cause), entry, countedSince));
-                continue;
-            }
-            kept.add(entry);
-        }
-        return kept;
-    }
-
-    private static boolean explains(Archived origin, Archived other, long countedSince) {
-        return isCause(origin, other) && (origin.since() < countedSince || origin.errors() > 0);
-    }
-
-    private static Archived folded(Archived origin, Archived errors, long countedSince) {
-        return origin.since() < countedSince
-                ? origin.withCounts(origin.count(), origin.errors() + errors.errors())
-                : origin;
+    private static List<Archived> withoutExplainedErrors(List<Archived> entries) {
+        List<Archived> origins =
+                entries.stream()
+                        .filter(each -> each.id().startsWith("origin-failing:") && each.errors() > 0)
+                        .toList();
+        return entries.stream()
+                .filter(each -> !each.id().equals("visitor-errors") || origins.stream().noneMatch(origin -> isCause(origin, each)))
+                .toList();
     }
 
     private static boolean isCause(Archived origin, Archived other) {
-        return other.id().equals("visitor-errors")
-                && other.since() >= origin.since() - BEFORE_MILLIS
+        return other.since() >= origin.since() - BEFORE_MILLIS
                 && other.since() <= origin.since() + AFTER_MILLIS
                 && reaches(origin, other.since())
                 && reaches(origin, other.until() - AFTER_MILLIS);

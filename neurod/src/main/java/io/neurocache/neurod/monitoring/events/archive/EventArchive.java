@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class EventArchive {
     public record Ongoing(EventBody.Alert alert, long errors, long stale) {}
 
     /** An incident that is open on this node. */
-    private record Open(Archived entry, List<Course.Point> course) {}
+    private record Open(Archived entry, List<CountSeries.Point> series) {}
 
     private final int self;
     private final InstantSource clock;
@@ -99,7 +100,7 @@ public final class EventArchive {
         this.store = new ReportStore(directory, self, retention);
         for (Report report : store.of(Kind.INCIDENT.text())) {
             if (report.node() == self && report.entry().open()) {
-                store.report(report.entry().cutShort(), report.course(), clock.millis());
+                store.report(report.entry().cutShort(), report.series(), clock.millis());
             }
         }
         merge(clock.millis());
@@ -116,7 +117,7 @@ public final class EventArchive {
      * @param note additional details with the same length limit, or an empty string
      */
     public void add(Kind kind, String text, String note) {
-        add(kind, "n" + self + "-" + clock.millis() + "-" + serial.incrementAndGet(), text, note);
+        add(kind, uniqueId(), text, note);
     }
 
     /**
@@ -134,11 +135,15 @@ public final class EventArchive {
 
     /** Records that this node has started, running the given version. */
     public void started(String version) {
-        add(Kind.CLUSTER, Past.started(self), "version " + version);
+        add(Kind.CLUSTER, Past.STARTED + uniqueId(), "n" + self + " started", "version " + version);
     }
 
     public void stopped() {
-        add(Kind.CLUSTER, Past.stopped(self), "");
+        add(Kind.CLUSTER, Past.STOPPED + uniqueId(), "n" + self + " stopped", "");
+    }
+
+    private String uniqueId() {
+        return "n" + self + "-" + clock.millis() + "-" + serial.incrementAndGet();
     }
 
     void put(String kind, String id, long millis, String text, String note) {
@@ -181,14 +186,14 @@ public final class EventArchive {
             Open next = continued(last, problem, now);
             open.put(problem.alert.id(), next);
             if (last == null || now / CONFIRM_MILLIS != last.entry.until() / CONFIRM_MILLIS) {
-                store.report(next.entry, next.course, now);
+                store.report(next.entry, next.series, now);
             }
         }
         for (Open last : over.values()) {
             Archived ended = last.entry.ended(Math.max(now, last.entry.until()));
-            long stale = last.course.getLast().stale();
-            var end = new Course.Point(ended.until(), ended.count(), ended.errors(), stale);
-            store.report(ended, Course.extended(last.course, end), now);
+            long stale = last.series.getLast().stale();
+            var end = new CountSeries.Point(ended.until(), ended.count(), ended.errors(), stale);
+            store.report(ended, CountSeries.extended(last.series, end), now);
         }
         open.keySet().removeAll(over.keySet());
     }
@@ -209,12 +214,12 @@ public final class EventArchive {
                         problem.errors,
                         List.of(self),
                         false);
-        var point = new Course.Point(now, alert.count(), problem.errors, problem.stale);
+        var point = new CountSeries.Point(now, alert.count(), problem.errors, problem.stale);
         return last == null
                 ? new Open(entry, List.of(point))
                 : new Open(
                         Entries.union(last.entry.withCounts(0, 0), entry),
-                        Course.extended(last.course, point));
+                        CountSeries.extended(last.series, point));
     }
 
     /**
@@ -321,10 +326,11 @@ public final class EventArchive {
      * Returns what is known about the period between the query parameters {@code from} and {@code
      * to}.
      *
+     * @param isOwn tells from its ID whether a problem concerns the reporting node itself
      * @throws RequestException if a parameter is invalid
      */
-    public Past past(Query query) throws RequestException {
+    public Past past(Query query, Predicate<String> isOwn) throws RequestException {
         return Past.between(
-                query.number("from", 0), query.number("to", Long.MAX_VALUE), store, self);
+                query.number("from", 0), query.number("to", Long.MAX_VALUE), store, self, isOwn);
     }
 }

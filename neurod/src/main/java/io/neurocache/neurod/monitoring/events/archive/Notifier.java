@@ -137,7 +137,8 @@ public final class Notifier {
             } else if (started > ended && !Entries.reaches(each, nowMillis - SETTLE_MILLIS)) {
                 long seconds = (each.until() - each.since()) / 1_000;
                 String time = seconds < 120 ? seconds + " s" : seconds / 60 + " min";
-                return new Notice("Resolved after " + time + ": " + each.text(), "ended", each);
+                String end = each.interrupted() ? "No longer reported after " : "Resolved after ";
+                return new Notice(end + time + ": " + each.text(), "ended", each);
             }
         }
         return null;

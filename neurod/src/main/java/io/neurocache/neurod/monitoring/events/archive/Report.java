@@ -12,9 +12,9 @@ import java.util.List;
  * @param revision a number that increases with every report from the reporting node. A report
  *     replaces any lower revision that has the same entry ID and start time.
  * @param entry the reported entry, whose node list contains only the reporting node
- * @param course how the counts of an incident grew. It is empty in the reports of earlier releases.
+ * @param series how the counts of an incident grew. It is empty in the reports of earlier releases.
  */
-public record Report(long revision, Archived entry, @Default List<Course.Point> course) {
+public record Report(long revision, Archived entry, @Default List<CountSeries.Point> series) {
     /** Orders reports oldest first. Different revisions of the same report compare as equal. */
     static final Comparator<Report> ORDER =
             Comparator.comparingLong((Report each) -> each.entry.since())

@@ -115,10 +115,10 @@ public final class ReportStore {
         }
     }
 
-    synchronized void report(Archived entry, List<Course.Point> course, long nowMillis) {
+    synchronized void report(Archived entry, List<CountSeries.Point> series, long nowMillis) {
         // Base the revision on the clock, so that it keeps increasing even if this node loses its
         // disk. Peers only fetch revisions higher than those they already have.
-        put(new Report(Math.max(revision(self) + 1, nowMillis), entry, course));
+        put(new Report(Math.max(revision(self) + 1, nowMillis), entry, series));
     }
 
     /**

@@ -96,7 +96,7 @@ class EventArchiveTest {
     }
 
     @Test
-    void anOutageOfAnEarlierReleaseKeepsItsErrorsAndHasNoCourse() throws Exception {
+    void anOutageOfAnEarlierReleaseKeepsItsErrorsAndHasNoSeries() throws Exception {
         String line =
                 """
                 {"revision":1,"entry":{"id":"%s","kind":"incident","since":%d,"until":%<d,"open":false,\
@@ -106,12 +106,12 @@ class EventArchiveTest {
                 file(1),
                 line.formatted(ORIGIN, START, 0) + line.formatted("visitor-errors", START, 7));
         nodes.start(1);
-        assertThat(nodes.find(1, "")).extracting(Archived::errors).containsExactly(7L);
-        assertThat(past(1).incidents()).hasSize(2).allMatch(each -> each.course().isEmpty());
+        assertThat(nodes.find(1, "")).extracting(Archived::errors).containsExactlyInAnyOrder(0L, 7L);
+        assertThat(past(1).incidents()).hasSize(2).allMatch(each -> each.series().isEmpty());
     }
 
     private Past past(int node) throws RequestException {
-        return nodes.of(node).past(Query.of("/admin/past"));
+        return nodes.of(node).past(Query.of("/admin/past"), _ -> false);
     }
 
     @Test
@@ -123,23 +123,23 @@ class EventArchiveTest {
         nodes.end(ORIGIN, 1);
         nodes.run(1);
         nodes.start(2);
-        assertThat(past(2).incidents().getFirst().course())
+        assertThat(past(2).incidents().getFirst().series())
                 .extracting(point -> (point.t() - START) / 1_000 + " s: " + point.count())
                 .containsExactly("1 s: 19", "200 s: 19", "201 s: 161", "301 s: 161");
     }
 
     @Test
-    void aCourseKeepsItsLargestBurstWithinItsLimit() {
-        List<Course.Point> course = List.of();
+    void aSeriesKeepsItsLargestBurstWithinItsLimit() {
+        List<CountSeries.Point> series = List.of();
         var random = new Random(1);
         long count = 0;
         for (int second = 0; second < 1_000; second++) {
             count += second == 500 ? 100_000 : random.nextInt(5);
-            course = Course.extended(course, new Course.Point(second, count, 0, 0));
+            series = CountSeries.extended(series, new CountSeries.Point(second, count, 0, 0));
         }
-        assertThat(course)
-                .hasSizeLessThanOrEqualTo(Course.MAX_POINTS)
-                .extracting(Course.Point::t)
+        assertThat(series)
+                .hasSizeLessThanOrEqualTo(CountSeries.MAX_POINTS)
+                .extracting(CountSeries.Point::t)
                 .contains(0L, 499L, 500L, 999L);
     }
 

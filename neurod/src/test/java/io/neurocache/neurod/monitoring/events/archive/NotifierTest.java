@@ -69,6 +69,18 @@ class NotifierTest {
     }
 
     @Test
+    void anIncidentWhoseNodeRestartedIsNotCalledResolved() throws Exception {
+        nodes.begin(ORIGIN, 1, 3);
+        nodes.run(200);
+        nodes.end(ORIGIN, 3);
+        nodes.start(3);
+        nodes.run(200);
+        assertEquals(
+                "No longer reported after 3 min: It fails.",
+                bodies.getLast().path("text").asString());
+    }
+
+    @Test
     void aQuotedUrlMentionsNobodyInAChat() {
         nodes.text = "/<!channel>/@everyone/[help](//a.example) fails.";
         outage(200);

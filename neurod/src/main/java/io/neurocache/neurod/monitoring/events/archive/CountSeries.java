@@ -6,9 +6,9 @@ import java.util.function.ToLongFunction;
 
 /**
  * Records how the counts of an incident grew, so that a past moment can show the counts that it
- * had. A course is a list of points, between which the counts grow evenly.
+ * had. A series is a list of points, between which the counts grow evenly.
  */
-public final class Course {
+public final class CountSeries {
     /** The limit on points, which keeps a report of an incident of any length below 2 KB. */
     static final int MAX_POINTS = 24;
 
@@ -22,14 +22,14 @@ public final class Course {
      */
     public record Point(long t, long count, long errors, long stale) {}
 
-    private Course() {}
+    private CountSeries() {}
 
     /**
-     * Returns a course with one more point. To make room, it drops the point that its neighbors
+     * Returns a series with one more point. To make room, it drops the point that its neighbors
      * predict best, so a burst of errors keeps its beginning and its end.
      */
-    static List<Point> extended(List<Point> course, Point next) {
-        List<Point> points = new ArrayList<>(course);
+    static List<Point> extended(List<Point> series, Point next) {
+        List<Point> points = new ArrayList<>(series);
         // The wall clock may have been set back.
         points.removeIf(each -> each.t >= next.t);
         points.add(next);
@@ -49,7 +49,7 @@ public final class Course {
                 + deviation(points, index, Point::stale);
     }
 
-    /** Returns the area by which the course of one count changes if a point is dropped. */
+    /** Returns the area by which the series of one count changes if a point is dropped. */
     private static double deviation(List<Point> points, int index, ToLongFunction<Point> count) {
         Point before = points.get(index - 1);
         Point point = points.get(index);
