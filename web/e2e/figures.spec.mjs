@@ -17,8 +17,8 @@ function card(page, origin) {
     return page.getByLabel("Problems").locator("article", { hasText: origin.address });
 }
 
-async function addSite({ cluster, node }, host, origin) {
-    const site = `  "${host}":\n    origin: ${origin}\n`;
+async function addSite({ cluster, node }, host, origin, setting = "") {
+    const site = `  "${host}":\n    origin: ${origin}\n    ${setting}\n`;
     writeFileSync(cluster.originsFile, cluster.origin.configFor([SITE]) + site);
     await node.post("/admin/reload");
 }
@@ -56,13 +56,12 @@ async function archivedUntil(node, origin) {
     return incidents.find(({ id }) => id.endsWith(origin.address)).series.at(-1).t;
 }
 
-/** Returns a time before a node's latest start for which it has no history. */
-async function inGap(node) {
-    const { since, until } = (await node.json("/admin/past")).downtimes.at(-1);
-    const seconds = await secondsOf(node, node.id, since);
-    let second = Math.floor(until / 1000) - 1;
-    while (seconds.includes(second)) second--;
-    return second * 1000 + 500;
+/** Returns the first moment since the second of a crash for which a node has no history. */
+async function inGap(node, killedAt) {
+    const seconds = await secondsOf(node, node.id, killedAt - 1_000);
+    let second = Math.floor(killedAt / 1000);
+    while (seconds.includes(second)) second++;
+    return second * 1000 + 1;
 }
 
 /** Opens a path in a new page, as the recipient of a link does. */
@@ -163,9 +162,9 @@ test.describe("on one node", () => {
             await test.step("a gap in the history names its cause", async () => {
                 await page.goto("about:blank");
                 await cluster.kill(1);
+                const killedAt = Date.now();
                 await cluster.restart(1);
-                const killedAt = await inGap(node);
-                await openAfresh(page, node, `/ui/overview?t=${killedAt}`);
+                await openAfresh(page, node, `/ui/overview?t=${await inGap(node, killedAt)}`);
                 await expect(page.getByTestId("past")).toContainText("It crashed or was killed");
                 await expect(page.getByLabel("Problems")).toContainText("No data is available");
                 await expectAccessible(page);
@@ -256,7 +255,18 @@ test.describe("in a cluster", () => {
         await node.visit("/search", { times: 2 });
         await expect(page.getByTestId("received")).toHaveText(String(cluster.origin.requests));
         expect(await sumOf([victim], "received")).toBeGreaterThan(0);
-        for (let i = 0; i < 30; i++) await cluster.nodes[i % 3].visit(`/post-${i}`, { times: 2 });
+        await addSite(
+            { cluster, node },
+            QUIET,
+            `http://${cluster.origin.address}`,
+            "prefetch: warm",
+        );
+        await expect.poll(() => victim.config()).toContain(QUIET);
+        // A page is kept warm once two visitors have asked for it.
+        for (let i = 0; i < 60; i++) {
+            const visitor = { host: QUIET, client: `198.51.${i}.4` };
+            await cluster.nodes[i % 3].visit(`/post-${i % 30}`, visitor);
+        }
         await expect.poll(() => sumOf([victim], "pages_warm")).toBeGreaterThan(0);
         await expectWarmPages(page, cluster.nodes);
 

@@ -80,7 +80,9 @@ test.describe("in the live journal", () => {
     test("a link to a moment shows it", async ({ page, node }) => {
         const { t } = (await node.journal("types=hit")).at(-1);
         await page.goto(`/ui/cluster?t=${t}`);
-        await expect(page.getByTestId("past")).toContainText("All pages show data from that time.");
+        await expect(page.getByTestId("past")).toContainText(
+            "Pages that can be rewound show that time.",
+        );
         // Events from other nodes arrive late, so the last one up to that time may be a bit older.
         const shown = Date.parse(await page.locator("time.clock").getAttribute("datetime"));
         const events = await node.journal();
@@ -99,7 +101,9 @@ test.describe("in the live journal", () => {
         await button(page, /Deployed the shop/)
             .first()
             .click();
-        await expect(page.getByTestId("past")).toContainText(/Paused at .* All pages show/);
+        await expect(page.getByTestId("past")).toContainText(
+            /Paused at .* Pages that can be rewound/,
+        );
         await page.keyboard.press("l");
         await page.getByRole("navigation").getByRole("link", { name: "Events" }).click();
         await button(page, "Debug journal").click();

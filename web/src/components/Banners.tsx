@@ -59,7 +59,7 @@ function PastBanner({ view }: { view: View }) {
                 <span>
                     {word} {clockOn(state.t, present)}, {ago(state.t, present)}.{" "}
                     {past === null
-                        ? "All pages show data from that time."
+                        ? "Pages that can be rewound show that time."
                         : describePast(past, state.t)}
                 </span>
             )}
