@@ -261,12 +261,18 @@ test.describe("in a cluster", () => {
             `http://${cluster.origin.address}`,
             "prefetch: warm",
         );
-        await expect.poll(() => victim.config()).toContain(QUIET);
-        // A page is kept warm once two visitors have asked for it.
-        for (let i = 0; i < 60; i++) {
-            const visitor = { host: QUIET, client: `198.51.${i}.4` };
-            await cluster.nodes[i % 3].visit(`/post-${i % 30}`, visitor);
+        for (const each of cluster.nodes) {
+            await expect
+                .poll(async () => (await each.visit("/", { host: QUIET })).statusCode)
+                .toBe(200);
         }
+        // A page is kept warm once its owner has seen two visitors, and a purge has it ranked at once.
+        for (let i = 0; i < 20; i++) {
+            for (const each of cluster.nodes) {
+                await each.visit(`/post-${i}`, { host: QUIET, client: `198.${each.id}.${i}.4` });
+            }
+        }
+        await node.post("/purge", { tags: ["unused"] });
         await expect.poll(() => sumOf([victim], "pages_warm")).toBeGreaterThan(0);
         await expectWarmPages(page, cluster.nodes);
 

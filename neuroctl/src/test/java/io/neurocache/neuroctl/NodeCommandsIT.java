@@ -47,7 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -56,6 +55,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -627,11 +627,22 @@ class NodeCommandsIT {
     }
 
     private void reportPrediction(boolean isOn, @Nullable Double hits, @Nullable Double lruHits) {
-        var mechanisms = new TreeMap<>(Map.of("refresh", new Gain(10, 20), "stale", new Gain(5, 4)));
-        var forecasts = Map.of("0-20", new Checked(0, 0, 0, null, null), "20-40", new Checked(10, 2.5, 3, 0.25, 0.3));
-        var total = new PredictionReport.Totals(mechanisms, new Gain(15, 24), forecasts, 480, 390, 100, 70, 2, 4, 0);
-        var node = new PredictionReport.Node("n1", isOn, "rate", "no library", "ppo", hits, lruHits, 7.0);
-        var report = new PredictionReport(total, 3600, Map.of("shop", 90.0), List.of(node), List.of(2));
+        var mechanisms =
+                new TreeMap<>(Map.of("refresh", new Gain(10, 20), "stale", new Gain(5, 4)));
+        var forecasts =
+                Map.of(
+                        "0-20",
+                        new Checked(0, 0, 0, null, null),
+                        "20-40",
+                        new Checked(10, 2.5, 3, 0.25, 0.3));
+        var total =
+                new PredictionReport.Totals(
+                        mechanisms, new Gain(15, 24), forecasts, 480, 390, 100, 70, 2, 4, 0);
+        var node =
+                new PredictionReport.Node(
+                        "n1", isOn, "rate", "no library", "ppo", hits, lruHits, 7.0);
+        var report =
+                new PredictionReport(total, 3600, Map.of("shop", 90.0), List.of(node), List.of(2));
         pages.put("/admin/prediction", AdminJson.write(report));
     }
 

@@ -10,7 +10,8 @@ public final class ShareText {
     public static String cell(CachedShare share) {
         return share.total() == 0
                 ? "no page views"
-                : "%d %% (%d of %d %ss)".formatted(share.percent(), share.cached(), share.total(), share.noun());
+                : "%d %% (%d of %d %ss)"
+                        .formatted(share.percent(), share.cached(), share.total(), share.noun());
     }
 
     /** Returns the share of the last day as a sentence. */

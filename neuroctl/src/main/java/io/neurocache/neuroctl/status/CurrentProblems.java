@@ -23,7 +23,8 @@ record CurrentProblems(Health health) {
         for (Node node : health.nodes()) {
             for (Problem problem : node.edge().problems()) {
                 if (isCurrent(problem, node)) {
-                    distinct.merge(problem.key(), reword(problem, node), CurrentProblems::moreSevere);
+                    distinct.merge(
+                            problem.key(), reword(problem, node), CurrentProblems::moreSevere);
                 }
             }
         }
@@ -67,7 +68,10 @@ record CurrentProblems(Health health) {
         if (problem.own() && !problem.message().startsWith(reporter.name())) {
             String names =
                     health.names(node ->
-                            node.edge().problems().stream().map(Problem::key).anyMatch(problem.key()::equals) && isCurrent(problem, node));
+                            node.edge().problems().stream()
+                                            .map(Problem::key)
+                                            .anyMatch(problem.key()::equals)
+                                    && isCurrent(problem, node));
             String message = names + ": " + problem.message();
             return new Problem(problem.id(), problem.severity(), message, problem.hint(), true);
         }
@@ -80,7 +84,8 @@ record CurrentProblems(Health health) {
                     "warning",
                     "%s is running, but %s was recently unable to reach it."
                             .formatted(running.get().name(), reporter.name()),
-                    "If this persists, check the network between them.", false);
+                    "If this persists, check the network between them.",
+                    false);
         }
         return problem;
     }

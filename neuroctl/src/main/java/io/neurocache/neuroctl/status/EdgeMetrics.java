@@ -60,7 +60,8 @@ record EdgeMetrics(
                             "token",
                             "warning",
                             "A token is required to read the nodes' metrics.",
-                            "Run neuroctl login to provide a token.", false));
+                            "Run neuroctl login to provide a token.",
+                            false));
 
     private static EdgeMetrics unknown(Problem... problems) {
         double none = Double.NaN;
@@ -97,7 +98,8 @@ record EdgeMetrics(
                                 + edge
                                 + " for problems because its HTTP port is not responding.",
                         "Check that this host and the nodes can reach that port, or raise"
-                                + " --timeout.", false));
+                                + " --timeout.",
+                        false));
     }
 
     static EdgeMetrics of(JsonNode json) throws IOException {

@@ -266,7 +266,7 @@ public final class EventsCommand implements Action.OnEdge {
         long errors = entry.path("errors").asLong(0);
         String got = " Visitors got " + errors + (errors == 1 ? " error." : " errors.");
         String ended =
- entry.path("interrupted").asBoolean(false) ? " Last reported at " : " Ended at ";
+                entry.path("interrupted").asBoolean(false) ? " Last reported at " : " Ended at ";
         String until = ended + time(entry.path("until").asLong(0)) + ".";
         String end = entry.path("open").asBoolean(false) ? " Still ongoing. " + note : until;
         var nodes = entry.path("nodes").valueStream().map(id -> "n" + id).toList();

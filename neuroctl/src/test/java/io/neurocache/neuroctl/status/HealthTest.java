@@ -265,7 +265,9 @@ public class HealthTest {
                 new NodeStatus(id, "1", 5, role, 7, leader, 9, 9, 9, 0, 2, 1, 0, List.of(), 1, 1);
         List<EdgeMetrics.Problem> errors =
                 Stream.of(problems)
-                        .map(each -> new EdgeMetrics.Problem(each, "error", each, "", OWN.matcher(each).lookingAt()))
+                        .map(each ->
+                                new EdgeMetrics.Problem(
+                                        each, "error", each, "", OWN.matcher(each).lookingAt()))
                         .toList();
         EdgeMetrics edge = new EdgeMetrics(0, 0, 0, 0, 0, errors);
         return new Health.Node("n" + id, "h:" + id, true, Optional.of(status), edge, "");

@@ -44,7 +44,6 @@ import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.health.Problem;
-import io.neurocache.neurod.monitoring.health.Problem;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.presets.recognition.CookieReplicator;
 import io.neurocache.raft.wire.ErrorCode;
@@ -252,7 +251,11 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/health/live" -> Responses.json(exchange, Map.of("live", true));
             case "/metrics.json" -> sendMetrics(exchange, Responses.JSON, metrics::json);
             case "/metrics" -> sendMetrics(exchange, PROMETHEUS, metrics::prometheus);
-            case "/metrics/history" -> sendHistory(exchange, HistoryApi.isLocal(read(exchange)) ? ownPast : past, historyApi::json);
+            case "/metrics/history" ->
+                    sendHistory(
+                            exchange,
+                            HistoryApi.isLocal(read(exchange)) ? ownPast : past,
+                            historyApi::json);
             case "/wire" -> {
                 read(exchange);
                 events.bus().stream(exchange, () -> isReader(exchange));
@@ -311,9 +314,17 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/raft" -> relayToRaftPort(exchange);
             case "/admin/relay" -> relayToEdge(exchange);
             case "/admin/events" ->
-                    sendHistory(exchange, past, query -> JsonRecords.bytes(events.archive().find(query)));
+                    sendHistory(
+                            exchange,
+                            past,
+                            query -> JsonRecords.bytes(events.archive().find(query)));
             case "/admin/past" ->
-                    sendHistory(exchange, past, query -> JsonRecords.bytes(events.archive().past(query, Problem::isOwn)));
+                    sendHistory(
+                            exchange,
+                            past,
+                            query ->
+                                    JsonRecords.bytes(
+                                            events.archive().past(query, Problem::isOwn)));
             case "/admin/prediction" -> {
                 requireMethod(exchange, "GET", "GET, HEAD");
                 throwIfDenied(accessControl.check(LoopbackRight.METRICS, exchange.request()));
@@ -405,13 +416,12 @@ public final class OperatorHandler implements ExchangeHandler {
      * Sends JSON from the event archive or the metrics history. The body is built and compressed
      * off the event loop.
      */
-    private void sendHistory(Exchange exchange, BlockingRequests limit, History body) throws RequestException {
+    private void sendHistory(Exchange exchange, BlockingRequests limit, History body)
+            throws RequestException {
         Query query = read(exchange);
         limit.start(
-                        exchange,
-                        () ->
-                                EncodedBody.of(exchange, body.of(query))
-                                        .send(exchange, Responses.JSON));
+                exchange,
+                () -> EncodedBody.of(exchange, body.of(query)).send(exchange, Responses.JSON));
     }
 
     private static void requireMethod(Exchange exchange, String suggested, String allowed)

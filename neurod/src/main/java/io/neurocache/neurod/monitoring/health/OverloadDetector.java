@@ -126,7 +126,11 @@ final class OverloadDetector {
     private boolean isUnusuallyBusy(Period period, int active) {
         double usual = usualCalls * period.seconds;
         // An origin that rejects its excess at once has few active calls, but keeps serving many.
-        boolean isBusy = active >= MANY || (usualSeconds > 0 && period.succeeded() > usual && (period.isSlow() || isShedding()));
+        boolean isBusy =
+                active >= MANY
+                        || (usualSeconds > 0
+                                && period.succeeded() > usual
+                                && (period.isSlow() || isShedding()));
         return isBusy && period.ended + period.growth >= 2 * usual;
     }
 

@@ -98,10 +98,13 @@ final class Entries {
     private static List<Archived> withoutExplainedErrors(List<Archived> entries) {
         List<Archived> origins =
                 entries.stream()
-                        .filter(each -> each.id().startsWith("origin-failing:") && each.errors() > 0)
+                        .filter(each ->
+                                each.id().startsWith("origin-failing:") && each.errors() > 0)
                         .toList();
         return entries.stream()
-                .filter(each -> !each.id().equals("visitor-errors") || origins.stream().noneMatch(origin -> isCause(origin, each)))
+                .filter(each ->
+                        !each.id().equals("visitor-errors")
+                                || origins.stream().noneMatch(origin -> isCause(origin, each)))
                 .toList();
     }
 

@@ -43,8 +43,8 @@ public record Past(List<Incident> incidents, List<Downtime> downtimes) {
     /**
      * A period during which this node was not running.
      *
-     * @param cause "new" before the first recorded start, "stopped" after a shutdown, or "killed" if the
-     *     node ended without one. In that case, {@code since} is the previous start.
+     * @param cause "new" before the first recorded start, "stopped" after a shutdown, or "killed"
+     *     if the node ended without one. In that case, {@code since} is the previous start.
      */
     public record Downtime(long since, long until, String cause) {}
 

@@ -106,7 +106,9 @@ class EventArchiveTest {
                 file(1),
                 line.formatted(ORIGIN, START, 0) + line.formatted("visitor-errors", START, 7));
         nodes.start(1);
-        assertThat(nodes.find(1, "")).extracting(Archived::errors).containsExactlyInAnyOrder(0L, 7L);
+        assertThat(nodes.find(1, ""))
+                .extracting(Archived::errors)
+                .containsExactlyInAnyOrder(0L, 7L);
         assertThat(past(1).incidents()).hasSize(2).allMatch(each -> each.series().isEmpty());
     }
 
