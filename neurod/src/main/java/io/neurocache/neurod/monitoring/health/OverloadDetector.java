@@ -6,7 +6,6 @@ import io.neurocache.edge.client.OriginStats.Result;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,25 +125,8 @@ final class OverloadDetector {
     private boolean isUnusuallyBusy(Period period, int active) {
         double usual = usualCalls * period.seconds;
         // An origin that rejects its excess at once has few active calls, but keeps serving many.
-        boolean isBusy =
-                active >= MANY
-                        || (usualSeconds > 0
-                                && period.succeeded() > usual
-                                && (period.isSlow() || isShedding()));
+        boolean isBusy = active >= MANY || (usualSeconds > 0 && period.succeeded() > usual);
         return isBusy && period.ended + period.growth >= 2 * usual;
-    }
-
-    /**
-     * Returns whether the origin serves some calls while it fails others. An outage does that in
-     * only two seconds, which are its first and its last.
-     */
-    private boolean isShedding() {
-        return window.stream()
-                        .gather(Gatherers.windowSliding(2))
-                        .map(pair -> Period.between(pair.getFirst(), pair.getLast(), 1))
-                        .filter(second -> second.failed > 0 && second.succeeded() > 0)
-                        .count()
-                > 2;
     }
 
     /**

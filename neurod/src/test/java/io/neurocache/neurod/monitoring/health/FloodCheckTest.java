@@ -84,18 +84,6 @@ class FloodCheckTest {
     }
 
     @Test
-    void anOutageThatBeginsAndEndsDuringARushIsNoOverload() {
-        run(60, CALM);
-        Load served = new Load(100, 8, 0, 0);
-        Load mixed = new Load(50, 8, 50, 0);
-        Load failed = new Load(0, 0, 100, 0);
-
-        for (Load load : List.of(served, mixed, failed, failed, failed, mixed, served, served)) {
-            assertThat(run(1, load)).containsOnly(0);
-        }
-    }
-
-    @Test
     void neitherLongPollsNorARushThatIsServedQuicklyAreAnOverload() {
         active = 300;
 
