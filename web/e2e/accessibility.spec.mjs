@@ -6,8 +6,8 @@ import {
     drawn,
     follow,
     holdEvents,
-    keyPath,
     loadedCount,
+    objectPath,
     openWithJournal,
     pageWidth,
 } from "./support/page.mjs";
@@ -58,7 +58,7 @@ relayedTest(
 );
 
 test("axe reports no violations in the cache's dialogs", async ({ page }) => {
-    await page.goto(keyPath(`https://${SITE}/app.js`));
+    await page.goto(objectPath(`https://${SITE}/app.js`));
     await button(page, "Prefetch…").click();
     await checkDialog(page, "neuroctl cache prefetch");
     await closeDialog(page);
@@ -183,7 +183,7 @@ function tooSmall(elements) {
 test("a link cannot inject shell syntax into a command", async ({ page, allowErrors }) => {
     allowErrors(/404.*admin\/object/);
     const url = `https://${SITE}/missing; reboot`;
-    await page.goto(keyPath(url));
+    await page.goto(objectPath(url));
     await button(page, "Prefetch…").click();
     await expect(page.getByText(`neuroctl cache prefetch '${url}'`)).toBeVisible();
 });

@@ -1,7 +1,7 @@
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, keyPath, saveWith, stopClock } from "./support/page.mjs";
+import { button, drawn, objectPath, saveWith, stopClock } from "./support/page.mjs";
 
 /** Requests a page until the catalog lists it on all the given nodes. */
 async function store(nodes, path) {
@@ -25,7 +25,7 @@ test("a purge shows its effect first", async ({ page, node, allowErrors }) => {
     allowErrors(/404.*\/admin\/object/);
     const url = `https://${SITE}/old.js`;
     await store([node], "/old.js");
-    await page.goto(keyPath(url));
+    await page.goto(objectPath(url));
     await expect(page.getByLabel("Events for this key")).toContainText("n1");
     // Stop the clock, so that the page does not time out while a slow node computes the estimate.
     await stopClock(page);
@@ -54,7 +54,7 @@ test("a prefix purge requires typing the prefix", async ({ page, cluster }) => {
 test("a URL with a hidden secret is purged by its prefix", async ({ page, node }) => {
     const prefix = `https://${SITE}/download?token=`;
     await node.visit("/download?token=secret");
-    await page.goto(keyPath(`${prefix}REDACTED`));
+    await page.goto(objectPath(`${prefix}REDACTED`));
     await expect(button(page, "Purge…")).toBeVisible();
     await expect(button(page, "Prefetch…")).toHaveCount(0);
     await button(page, "Purge…").click();
@@ -65,7 +65,7 @@ test("a URL with a hidden secret is purged by its prefix", async ({ page, node }
 test("a purge does not wait for the estimate", async ({ page }) => {
     // A route that does nothing leaves the request without a response.
     await page.route(/\/admin\/purge\?/, () => {});
-    await page.goto(keyPath(`https://${SITE}/app.js`));
+    await page.goto(objectPath(`https://${SITE}/app.js`));
     await expect(button(page, "Purge…")).toBeVisible();
     await stopClock(page);
     await button(page, "Purge…").click();
@@ -79,11 +79,12 @@ test.describe("with a token that may only read", () => {
     test.use({ scope: "read" });
 
     test("no page offers an action", async ({ page }) => {
-        for (const path of ["/ui/cluster", "/ui/cache", keyPath(`https://${SITE}/app.js`)]) {
+        for (const path of ["/ui/cluster", "/ui/cache", objectPath(`https://${SITE}/app.js`)]) {
             const scope = page.waitForResponse("/admin/session");
             await page.goto(path);
-            await (await scope).finished();
+            expect(await (await scope).json()).toMatchObject({ scope: "read" });
             await expect(page.locator("h1")).toBeVisible();
+            await drawn(page);
             await expect(button(page, /…/)).toHaveCount(0);
         }
     });

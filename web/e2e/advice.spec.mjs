@@ -1,7 +1,7 @@
 import { expect, test } from "./support/fixtures.mjs";
-import { applyAndClose, capture } from "./support/forms.mjs";
+import { applyAndClose } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, follow } from "./support/page.mjs";
+import { button, capture, follow } from "./support/page.mjs";
 
 const GUEST = { more: { "accept-language": "en" } };
 

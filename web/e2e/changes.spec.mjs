@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expectAccessible } from "./support/axe.mjs";
 import { findProgram } from "./support/chromium.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { applyAndClose, capture, card, fillSite, permitted, submitSite } from "./support/forms.mjs";
+import { applyAndClose, fillSite, permitted, siteCard, submitSite } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, loseReplies, openByLink } from "./support/page.mjs";
+import { button, capture, loseReplies, openByLink } from "./support/page.mjs";
 
 const BLOG = "blog.example.com";
 
@@ -21,8 +21,10 @@ async function homeOf(node, host) {
 
 test.describe("in the terminal of a user who may not open ports 80 and 443", () => {
     const lowestPort = readFileSync("/proc/sys/net/ipv4/ip_unprivileged_port_start", "utf8");
-    test.skip(Number(lowestPort) <= 443, "Every user may open these ports.");
-    test.skip(!["script", "setpriv"].every(findProgram), "Install script and setpriv.");
+    const canRun = Number(lowestPort) > 443 && ["script", "setpriv"].every(findProgram);
+    const needs = "This test needs script, setpriv and net.ipv4.ip_unprivileged_port_start=1024.";
+    test.skip(!canRun && !process.env.CI && !process.env.NEURO_REQUIRE_BROWSER, needs);
+    test.beforeAll(() => expect(canRun, needs).toBe(true));
 
     const asUser = process.getuid() === 0 ? "--bounding-set=-net_bind_service" : "";
     const inTerminal = `exec script -qfec "exec setpriv --pdeathsig KILL ${asUser} $*" /dev/null`;
@@ -44,7 +46,7 @@ test.describe("in the terminal of a user who may not open ports 80 and 443", () 
         await page.goto(link(), { waitUntil: "commit" });
         await button(page, "Add a site").click();
         await fillSite(page, { host: "localhost", origin: cluster.origin.address, https: "off" });
-        await expect(page.getByLabel("Listen on")).toContainText("Ports 80 and 443 of all");
+        await expect(page.getByLabel("Listen on")).toContainText("Ports 80 and 443 on all");
         await expect(dialog).toContainText("The site will be public");
         await capture(page, "form-public");
         await button(page, "Show the change").click();
@@ -105,13 +107,13 @@ test.describe("with a default site", () => {
         const dialog = page.getByRole("dialog");
         const first = await node.config();
         await openByLink(page, node, "/ui/sites");
-        await button(card(page, SITE), "Remove…").click();
+        await button(siteCard(page, SITE), "Remove…").click();
         await expect(dialog).toContainText(
             `the default site would answer the requests for ${SITE}`,
         );
         await capture(page, "remove");
         await applyAndClose(page);
-        await expect(card(page, SITE)).toBeHidden();
+        await expect(siteCard(page, SITE)).toBeHidden();
         await expect(page.locator("body"), "the focus stays in the page").not.toBeFocused();
         await node.applyConfig(`${await node.config()}private-uploads: on\n`, 2);
 

@@ -2,9 +2,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { capture } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, follow, keyPath } from "./support/page.mjs";
+import { button, capture, follow, objectPath } from "./support/page.mjs";
 
 const MISSING = "No node has a copy of this object.";
 
@@ -158,7 +157,7 @@ test.describe("with a folder and a route with conditions", () => {
         await node.visit("/app", { more: { "x-beta": "1" }, times: 3 });
         await node.visit("/a.txt", { host: "files.example.com", times: 3 });
         await page.goto("/ui/cache");
-        await expect(page.locator(".urls")).toContainText("/app for some requests");
+        await expect(page.locator(".urls")).toContainText("/app (conditional variant)");
 
         await openRow(page, `https://${SITE}/app`);
         await openObjectPage(page);
@@ -202,18 +201,18 @@ test.describe("in a cluster", () => {
         await expect(page.getByText("It is stored on n2, n3.")).toBeVisible();
         await openRow(page, url);
         await openObjectPage(page);
-        await expect(fact(page, "Cached on")).toHaveText("n1 n2 n3");
+        await expect(fact(page, "Cached on")).toHaveText("n1, n2, n3");
 
         const lost = (await node.leader()) === 3 ? 2 : 3;
         await cluster.kill(lost);
-        await expect(page.getByText(`n${lost} did not reply`)).toBeVisible();
+        await expect(page.getByText(`n${lost} did not respond, and`)).toBeVisible();
         await follow(page, "/ui/cache?q=logo");
-        await expect(page.getByText("Not all nodes finished the search")).toBeVisible();
-        await follow(page, keyPath(name));
+        await expect(page.getByText("Some nodes did not respond in time")).toBeVisible();
+        await follow(page, objectPath(name));
         await expect(fact(page, "State on n1")).toHaveText("cached on other nodes");
         await deleteUpload(page);
         await expect(page.getByRole("dialog")).toContainText(new RegExp(`Pending: .* n${lost}`));
-        await expect(page.getByText("but not all nodes replied")).toBeVisible();
+        await expect(page.getByText("but some nodes did not respond")).toBeVisible();
         await capture(page, "pending");
         await cluster.restart(lost);
         await expect(page.getByRole("dialog")).toContainText("Deleted.");

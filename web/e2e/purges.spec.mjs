@@ -1,8 +1,8 @@
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { capture, card } from "./support/forms.mjs";
+import { siteCard } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, loseReplies, openByLink } from "./support/page.mjs";
+import { button, capture, drawn, loseReplies, openByLink } from "./support/page.mjs";
 
 const DOCS = "docs.example.com";
 const UNLISTED = "other.example";
@@ -22,7 +22,7 @@ async function missing(node, hosts) {
 }
 
 async function choose(page, site, scope, name) {
-    await button(card(page, site), "Purge…").click();
+    await button(siteCard(page, site), "Purge…").click();
     await button(page, scope).click();
     if (name) await page.getByRole("dialog").getByRole("textbox").fill(name);
     await button(page, "Continue").click();
@@ -60,7 +60,9 @@ test("a purge from a card stays within its site", async ({ page, node, allowErro
     expect(await missing(node, hosts)).toEqual([`${SITE}/products/1`]);
 
     await choose(page, SITE, "URL", `https://${DOCS}/products/1`);
-    await confirm(page, `Nothing was purged. This purge is limited to ${SITE}.`);
+    await expect(dialog).toContainText(`This purge is limited to ${SITE}.`);
+    await expect(button(page, "Purge")).toBeDisabled();
+    await button(page, "Cancel").click();
     await choose(page, SITE, "URL", "/products/*");
     await expect(dialog).toContainText("patterns are not supported");
     await expect(button(page, "Purge")).toBeDisabled();
@@ -68,7 +70,7 @@ test("a purge from a card stays within its site", async ({ page, node, allowErro
     await choose(page, SITE, "prefix", "/porducts/");
     await expect(dialog).toContainText("No matching object was found.");
     await button(page, "Purge").click();
-    await expect(dialog).toContainText("Nothing was removed");
+    await expect(dialog).toContainText("no cached object matched when this dialog opened");
     await expect(dialog).not.toContainText("Confirmed");
     await capture(page, "no-match");
     await button(page, "Close").click();
@@ -78,6 +80,17 @@ test("a purge from a card stays within its site", async ({ page, node, allowErro
     await loseReplies(page, "**/purge", 1);
     await confirm(page, "may or may not have been done");
     expect(await missing(node, hosts)).toEqual([`${SITE}/products/1`]);
+
+    await page.goto("/ui/cache");
+    await button(page, "Purge…").click();
+    await page.getByLabel("URL or key").fill("logo");
+    await button(page, "Continue").click();
+    await expect(dialog).toContainText("This deletes 1 upload");
+    await expect(button(page, "Delete")).toBeDisabled();
+    await capture(page, "upload");
+    await page.getByLabel(/Type/).fill("delete");
+    await button(page, "Delete").click();
+    await expect(dialog).toContainText("Deleted.");
 });
 
 test.describe("with a default site", () => {
@@ -89,7 +102,7 @@ test.describe("with a default site", () => {
         await missing(node, hosts);
         await openByLink(page, node, "/ui/sites");
 
-        await button(card(page, "Default site"), "Purge…").click();
+        await button(siteCard(page, "Default site"), "Purge…").click();
         await button(page, "URL").click();
         await expect(page.getByRole("dialog")).toContainText(
             `A path refers to https://${UNLISTED}`,
@@ -129,9 +142,19 @@ test("a session is offered only what its token may do", async ({ page, node, all
             (each) => each.url().endsWith("/admin/session") && each.request().method() === "GET",
         );
         await signIn(token);
-        await loaded;
-        await expect(card(page, SITE)).toBeVisible();
+        expect(await (await loaded).json()).toMatchObject({ scope });
+        await expect(siteCard(page, SITE)).toBeVisible();
+        await drawn(page);
     };
+    const statusOf = (path, init) =>
+        page.evaluate(
+            async ([path, init]) => {
+                const name = "neurocache-session";
+                const headers = { [name]: localStorage.getItem(name), ...init.headers };
+                return (await fetch(path, { ...init, headers })).status;
+            },
+            [path, init],
+        );
     await missing(node, [SITE]);
     await page.goto(`/ui/sites?site=${SITE}`);
     await expect(actions).toHaveCount(5);
@@ -142,14 +165,12 @@ test("a session is offered only what its token may do", async ({ page, node, all
     await choose(page, SITE, "tag", "sale");
     await confirm(page);
     expect(await missing(node, [SITE])).toEqual([`${SITE}/tagged`]);
+    const change = { method: "PUT", headers: { "if-match": '"1"' }, body: "sites: {}" };
+    expect(await statusOf("/admin/config", change)).toBe(403);
 
     await signInWith("read");
     await expect(actions).toHaveCount(0);
-    const status = await page.evaluate(async () => {
-        const name = "neurocache-session";
-        const headers = { [name]: localStorage.getItem(name) };
-        return (await fetch("/purge", { method: "POST", headers, body: '{"all":true}' })).status;
-    });
+    const status = await statusOf("/purge", { method: "POST", body: '{"all":true}' });
     expect(status, "a session does not get the rights of a loopback client").toBe(403);
     await page.getByRole("link", { name: "Cluster", exact: true }).click();
     await expect(page.locator("h1")).toHaveText("Cluster");

@@ -1,7 +1,7 @@
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, follow, keyPath, openByLink, pageWidth } from "./support/page.mjs";
+import { button, follow, objectPath, openByLink, pageWidth } from "./support/page.mjs";
 
 const HOSTILE = "<img/src=x/onerror=1>";
 
@@ -27,7 +27,7 @@ test("a key with HTML is shown as text", async ({ page, node }) => {
     await page.getByRole("link", { name: key }).click();
     await expect(page.locator(".chain")).toBeVisible();
     await expect(images).toHaveCount(0);
-    await page.goto(keyPath(key));
+    await page.goto(objectPath(key));
     await expect(page.locator("h1")).toHaveText(key);
 });
 

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expectAccessible } from "./support/axe.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
-import { applyAndClose, capture, card, fillSite, permitted, submitSite } from "./support/forms.mjs";
+import { applyAndClose, fillSite, permitted, siteCard, submitSite } from "./support/forms.mjs";
 import { Origin, SITE } from "./support/origin.mjs";
-import { button, openByLink } from "./support/page.mjs";
+import { button, capture, openByLink } from "./support/page.mjs";
 import { HAS_PEBBLE, Pebble } from "./support/pebble.mjs";
 
 const BLOG = "blog.example.com";
@@ -96,7 +96,7 @@ test.describe("with an ACME server", () => {
         await capture(page, "05-hit");
 
         await button(page, "Show my sites").click();
-        await expect(card(page, SITE)).toContainText(/Certificate expires in/);
+        await expect(siteCard(page, SITE)).toContainText(/Certificate expires in/);
         await capture(page, "06-site");
         await button(page, "Change…").click();
         await fillSite(page, { origin: otherOrigin.address });
@@ -106,7 +106,7 @@ test.describe("with an ACME server", () => {
         await submitSite(page, { preset: "auto" });
         await expect(dialog.locator("del")).toContainText(["preset: generic"]);
         await applyAndClose(page);
-        await expect(card(page, SITE)).toContainText(`Origin ${otherOrigin.address}`);
+        await expect(siteCard(page, SITE)).toContainText(`Origin ${otherOrigin.address}`);
         expect((await visit(pebble, "/about")).body).toContain("The other application");
 
         await button(page, "Remove…").click();
@@ -117,7 +117,7 @@ test.describe("with an ACME server", () => {
         await button(dialog, "Undo").click();
         await expect(dialog).toContainText("Undone.");
         await button(page, "Close").click();
-        await expect(card(page, SITE)).toContainText(/Certificate expires in/);
+        await expect(siteCard(page, SITE)).toContainText(/Certificate expires in/);
         expect((await visit(pebble, "/about")).body).toContain("The other application");
     });
 
@@ -135,7 +135,7 @@ test.describe("with an ACME server", () => {
         await expect(notice).toContainText(/failed: .*127\.0\.0\.2.*DNS records of shop/);
         await capture(page, "09-failed-order");
         await button(page, "Skip").click();
-        await expect(card(page, SITE)).toContainText(/Certificate missing.*failed: /);
+        await expect(siteCard(page, SITE)).toContainText(/Certificate missing.*failed: /);
         await expectAccessible(page);
         await capture(page, "10-failed-order-site");
         await page.getByRole("link", { name: "Overview" }).click();
@@ -172,7 +172,7 @@ test("the form turns certificates on, and a name without one can use plain HTTP"
     await submitSite(page, { https: "off" });
     await applyAndClose(page);
     await expect(notice).toBeHidden();
-    await expect(card(page, "localhost")).toContainText("Certificate not needed");
+    await expect(siteCard(page, "localhost")).toContainText("Certificate not needed");
 });
 
 test("each other reason for a missing certificate has its own advice", async ({ node }) => {
@@ -257,7 +257,7 @@ test.describe("behind a proxy", () => {
         await submitSite(page, { origin: inside });
         await applyAndClose(page);
         expect((await node.visit("/", { host: BLOG })).headers["content-length"]).toBe("8");
-        await expect(card(page, BLOG)).toBeVisible();
+        await expect(siteCard(page, BLOG)).toBeVisible();
         await capture(page, "12-two-sites");
     });
 
@@ -324,6 +324,6 @@ test.describe("on a node with a local origins.yaml", () => {
         execFileSync("patch", [cluster.originsFile, await (await download).path()]);
         await node.post("/admin/reload");
         await button(page, "Close").click();
-        await expect(card(page, BLOG)).toContainText(/Ghost.*Origin/);
+        await expect(siteCard(page, BLOG)).toContainText(/Ghost.*Origin/);
     });
 });

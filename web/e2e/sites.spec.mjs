@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { card } from "./support/forms.mjs";
+import { siteCard } from "./support/forms.mjs";
 import { SITE } from "./support/origin.mjs";
 import { button, openByLink, pageWidth } from "./support/page.mjs";
 
@@ -80,11 +80,11 @@ test("what visitors send is shown as text, and does not widen the page", async (
 
 /** Locates a site's hit ratio, requests, origin requests and waiting time. */
 function figures(page, site) {
-    return card(page, site).locator("figcaption b");
+    return siteCard(page, site).locator("figcaption b");
 }
 
 async function purgeWholeSite(page, site) {
-    await button(card(page, site), "Purge…").click();
+    await button(siteCard(page, site), "Purge…").click();
     await expectAccessible(page, "dialog[open]");
     await button(page, "Continue").click();
     await button(page, "Purge").click();
@@ -120,7 +120,7 @@ test("the dashboard opens on the sites, whose past survives a crash", async ({
     await expect(figures(page, DOCS).first()).toHaveText("0 %");
     await expectAccessible(page);
     await button(page, "30 d").click();
-    const chart = card(page, SITE).getByRole("img", {
+    const chart = siteCard(page, SITE).getByRole("img", {
         name: /^Requests over time/,
     });
     await expect(chart).toContainText("in 12 h");

@@ -5,7 +5,7 @@ import {
     button,
     follow,
     holdEvents,
-    keyPath,
+    objectPath,
     openByLink,
     openWithJournal,
     stopClock,
@@ -139,7 +139,7 @@ test(
         allowErrors(/status of 500/);
         const json = { error: { code: "Internal", message: "The disk is full." } };
         await page.route(/\/admin\/object/, (route) => route.fulfill({ status: 500, json }));
-        await page.goto(keyPath("a"));
+        await page.goto(objectPath("a"));
         await expect(page.getByText("Cannot load the object.")).toBeVisible();
         await expect(
             page.getByText("The disk is full. The page will retry automatically."),

@@ -1,6 +1,7 @@
-import { Suspense, useEffect, useRef, useState } from "react";
+import { Suspense, useEffect, useState } from "react";
 import { Banners } from "./components/Banners";
 import { ErrorBoundary } from "./components/ErrorBoundary";
+import { useFocusAfterLink } from "./components/focus";
 import { Header } from "./components/Header";
 import { Loading } from "./components/PanelState";
 import { ShortcutHelp } from "./components/ShortcutHelp";
@@ -42,19 +43,6 @@ export function App() {
             <ShortcutHelp isOpen={isHelpOpen} onClose={() => setHelpOpen(false)} />
         </div>
     );
-}
-
-/** Gives the focus to the new screen if the link that had it has disappeared with the old one. */
-function useFocusAfterLink(path: string) {
-    const main = useRef<HTMLElement>(null);
-    const previous = useRef(path);
-    useEffect(() => {
-        if (previous.current !== path && document.activeElement === document.body) {
-            main.current?.focus({ preventScroll: true });
-        }
-        previous.current = path;
-    }, [path]);
-    return main;
 }
 
 function Screen({ path }: { path: string }) {

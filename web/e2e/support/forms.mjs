@@ -2,24 +2,14 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "@playwright/test";
-import { button, drawn, pageWidth } from "./page.mjs";
+import { expect } from "@playwright/test";
+import { button } from "./page.mjs";
 
 /** Returns the only folder that the nodes' `--file-dirs` permits. */
 export function permitted(cluster) {
     const folder = join(cluster.folder, "permitted");
     mkdirSync(folder, { recursive: true });
     return folder;
-}
-
-/** Checks that the page fits a phone, and saves it at two widths in the test's output folder. */
-export async function capture(page, name) {
-    for (const [device, width] of Object.entries({ phone: 375, desktop: 1280 })) {
-        await page.setViewportSize({ width, height: 800 });
-        await expect.poll(() => pageWidth(page)).toBe(width);
-        await drawn(page);
-        await page.screenshot({ path: test.info().outputPath(`${name}-${device}.png`) });
-    }
 }
 
 export async function fillSite(page, { host, origin, preset, https, email, place, port }) {
@@ -44,6 +34,6 @@ export async function applyAndClose(page) {
     await button(page, "Close").click();
 }
 
-export function card(page, site) {
+export function siteCard(page, site) {
     return page.getByRole("region", { name: site, exact: true });
 }

@@ -1,7 +1,7 @@
 // Locators and steps that tests of several screens need.
 
 import { readFile } from "node:fs/promises";
-import { expect } from "@playwright/test";
+import { expect, test } from "@playwright/test";
 import { fixtures, recordingOf } from "../../scripts/fixtures.mjs";
 
 export function button(within, name) {
@@ -9,7 +9,7 @@ export function button(within, name) {
 }
 
 /** Returns the path of an object's page. The name is a URL or /cache/KEY. */
-export function keyPath(name) {
+export function objectPath(name) {
     return `/ui/cache/object?url=${encodeURIComponent(name)}`;
 }
 
@@ -120,4 +120,14 @@ export function pageWidth(page) {
 
 export function background(page) {
     return page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+}
+
+/** Checks that the page fits a phone, and saves it at two widths in the test's output folder. */
+export async function capture(page, name) {
+    for (const [device, width] of Object.entries({ phone: 375, desktop: 1280 })) {
+        await page.setViewportSize({ width, height: 800 });
+        await expect.poll(() => pageWidth(page)).toBe(width);
+        await drawn(page);
+        await page.screenshot({ path: test.info().outputPath(`${name}-${device}.png`) });
+    }
 }

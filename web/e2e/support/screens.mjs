@@ -1,5 +1,5 @@
 import { SITE } from "./origin.mjs";
-import { keyPath } from "./page.mjs";
+import { objectPath } from "./page.mjs";
 
 /** All screens, each with a selector for its main content. Some are empty in recordings. */
 export const SCREENS = [
@@ -15,7 +15,7 @@ export const SCREENS = [
     { name: "cache", path: "/ui/cache", content: "[data-origin]" },
     {
         name: "key",
-        path: keyPath(`https://${SITE}/app.js`),
+        path: objectPath(`https://${SITE}/app.js`),
         content: ".facts-list",
         isLiveOnly: true,
     },

@@ -1,4 +1,5 @@
 import { shellQuote } from "../domain/shellQuote";
+import { siteInWords } from "../domain/siteTraffic";
 import { type Outcome, post, toLeader } from "./http";
 
 /**
@@ -8,8 +9,8 @@ import { type Outcome, post, toLeader } from "./http";
 export interface Action {
     title: string;
     effect: string;
-    /** The API paths that together estimate how many objects a purge would remove. */
-    countPaths?: readonly string[];
+    /** The API path that counts the objects that a purge would remove. */
+    countPath?: string;
     /** The equivalent neuroctl command. */
     command: string;
     /** The text that the user must type to confirm the action, or null if a click is enough. */
@@ -36,23 +37,50 @@ function targetOf(scope: PurgeScope, name: string) {
     return { key: { keys: [name] }, tag: { tags: [name] }, prefix: { prefix: name } }[scope];
 }
 
-function countPaths(scope: PurgeScope, names: readonly string[]): string[] | undefined {
+function countPath(scope: PurgeScope, name: string, site?: string): string | undefined {
     if (scope === "tag") return undefined;
-    return names.map((name) => `/admin/purge?${scope}=${encodeURIComponent(name)}`);
+    return `/admin/purge?${new URLSearchParams({ [scope]: name, ...(site && { site }) })}`;
 }
 
 /** Purges whatever matches a name, on every site and among the uploads. */
 export function purge(scope: PurgeScope, name: string): Action {
     const flag = scope === "key" ? "" : `--${scope} `;
-    const reach = `Removes every object with this tag, on every site. Uploads with this tag are deleted, and cannot be fetched again. ${UNCOUNTED} `;
+    const isPage = scope !== "tag" && /^https?:\/\/[^/]+\/(?!cache\/)/.test(name);
+    const effects = [
+        ...(scope === "tag"
+            ? ["Removes every object with this tag, on every site.", UNCOUNTED]
+            : []),
+        ...(isPage ? [] : ["Any matching uploads are deleted, and cannot be fetched again."]),
+    ];
     return {
         ...PURGE,
         title: `Purge ${scope} ${name}`,
-        effect: (scope === "tag" ? reach : "") + CONFIRMATION,
-        countPaths: countPaths(scope, [name]),
+        effect: [...effects, CONFIRMATION].join(" "),
+        countPath: countPath(scope, name),
         command: `neuroctl cache purge ${flag}${shellQuote(name)}`,
         confirm: scope === "prefix" ? name : null,
         run: () => post("/purge", targetOf(scope, name)),
+    };
+}
+
+/** Turns a purge into the deletion of the uploads that it has been found to match. */
+export function asDeletion(action: Action): Action {
+    return {
+        ...action,
+        confirm: action.confirm ?? "delete",
+        button: "Delete",
+        done: "Deleted. No node will serve the content again.",
+    };
+}
+
+/** Returns the purge of an upload, which cannot be undone. */
+export function deleteUpload(name: string): Action {
+    return {
+        ...asDeletion(purge("key", name)),
+        title: `Delete the upload ${name}`,
+        effect: "The nodes hold the only copies. Requests for it will fail until it is uploaded again.",
+        countPath: undefined,
+        done: "Deleted. No node will serve the upload again.",
     };
 }
 
@@ -69,14 +97,13 @@ export function purgeOnSite(
     const [site = ""] = hosts;
     const isPath = scope !== "tag" && /^\/(?!\/)/.test(typed);
     const name = isPath ? origin + typed : typed;
-    const urls = isPath && origin === "" ? hosts.map((host) => host + name) : [name];
     const anywhere = purge(scope, name);
     const reach = `Only pages and files of ${namesOf(hosts)} are removed.`;
     return {
         ...anywhere,
         title: `Purge ${scope === "key" ? "" : `${scope} `}${name}`,
         effect: [reach, ...(scope === "tag" ? [UNCOUNTED] : []), CONFIRMATION].join(" "),
-        countPaths: countPaths(scope, urls),
+        countPath: countPath(scope, name, site),
         command: `${anywhere.command} --site ${shellQuote(site)}`,
         confirm: scope === "prefix" ? typed : null,
         run: () => post("/purge", { ...targetOf(scope, name), site }),
@@ -88,7 +115,7 @@ export function purgeSite(hosts: readonly string[]): Action {
     const [site = ""] = hosts;
     return {
         ...PURGE,
-        title: `Purge ${namesOf([site])}`,
+        title: `Purge ${siteInWords(site)}`,
         effect: `Removes everything that is cached for ${namesOf(hosts)}. Uploads are kept. The origin will receive more requests until the cache has filled again.`,
         command: `neuroctl cache purge --all --site ${shellQuote(site)}`,
         confirm: null,
@@ -97,7 +124,7 @@ export function purgeSite(hosts: readonly string[]): Action {
 }
 
 function namesOf(hosts: readonly string[]): string {
-    return hosts.map((host) => (host === "*" ? "the default site" : host)).join(", ");
+    return hosts.map(siteInWords).join(", ");
 }
 
 export function prefetch(key: string): Action {

@@ -1,4 +1,4 @@
-import { NO_RESPONSE, type Outcome, request, UNREACHABLE } from "./http";
+import { lostReply, NO_RESPONSE, type Outcome, request, UNREACHABLE } from "./http";
 
 /**
  * A proposed change to origins.yaml. The node edits the file as text, so that its comments and
@@ -81,8 +81,7 @@ export async function apply(text: string, base: number): Promise<Outcome<Applied
     const first = await put();
     const outcome = first.ok || first.status !== NO_RESPONSE ? first : await put();
     if (outcome.ok || outcome.status !== NO_RESPONSE) return outcome;
-    const doubt = "The change may have been made. Try again to find out; it is never made twice.";
-    return { ...outcome, message: `${outcome.message} ${doubt}` };
+    return { ...outcome, message: lostReply("The change may have been made") };
 }
 
 function replacing(base: number, body: string): RequestInit {

@@ -7,13 +7,20 @@ export type Outcome<T> =
 /** The status that is reported when no response was received. */
 export const NO_RESPONSE = 0;
 
+const NO_REPLY = "No reply arrived from the node.";
+
 /** Browsers give no reason for a missing response, only words such as "Failed to fetch". */
 export const UNREACHABLE: Outcome<never> = {
     ok: false,
     status: NO_RESPONSE,
     code: "Unreachable",
-    message: "No reply arrived from the node.",
+    message: NO_REPLY,
 };
+
+/** Returns the message for a write whose reply was lost. */
+export function lostReply(doubt: string): string {
+    return `${NO_REPLY} ${doubt}. It is safe to try again.`;
+}
 
 /** The statuses that the node explains in plain text. A proxy may send them with a page of HTML. */
 const EXPLAINED = [400, 403, 413, 503];

@@ -1,25 +1,23 @@
 import { type FormEvent, useEffect, useState } from "react";
-import type { Action } from "../api/actions";
-import { NO_RESPONSE } from "../api/http";
+import { type Action, asDeletion } from "../api/actions";
+import { lostReply, NO_RESPONSE } from "../api/http";
 import { isObject } from "../api/wire";
 import { describePending } from "../domain/objects";
 import { type Estimate, useEstimate } from "../store/estimate";
 import { useResource } from "../store/hooks";
 import { loadScope } from "../store/session";
 import { Command } from "./CopyButton";
-import { Modal, useFocusAfter } from "./Modal";
+import { useFocusAfter } from "./focus";
+import { Modal } from "./Modal";
 
 /** Asks the user to confirm an action, showing its effect and the equivalent neuroctl command. */
 export function ActionDialog({ action, onClose }: { action: Action | null; onClose: () => void }) {
     return (
         <Modal isOpen={action !== null} title={action?.title ?? ""} onClose={onClose}>
-            {action === null ? null : <Confirmation action={action} onClose={onClose} />}
+            {action === null ? null : <Confirmation chosen={action} onClose={onClose} />}
         </Modal>
     );
 }
-
-const LOST_REPLY =
-    "No reply arrived from the node, so this may or may not have been done. It is safe to try again.";
 
 type Progress =
     | { kind: "confirming" }
@@ -27,10 +25,11 @@ type Progress =
     | { kind: "done"; response: unknown }
     | { kind: "failed"; error: string };
 
-function Confirmation({ action, onClose }: { action: Action; onClose: () => void }) {
+function Confirmation({ chosen, onClose }: { chosen: Action; onClose: () => void }) {
     const [typed, setTyped] = useState("");
     const [progress, setProgress] = useState<Progress>({ kind: "confirming" });
-    const estimate = useEstimate(action.countPaths);
+    const estimate = useEstimate(chosen.countPath);
+    const action = estimate?.hasUploads ? asDeletion(chosen) : chosen;
     const isConfirmed =
         !estimate?.isInvalid && (action.confirm === null || typed === action.confirm);
     const isOver = progress.kind === "done" || progress.kind === "failed";
@@ -46,7 +45,10 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
         }
         const isForbidden = outcome.status === 401 || outcome.status === 403;
         if (isForbidden) void loadScope();
-        const error = outcome.status === NO_RESPONSE ? LOST_REPLY : outcome.message;
+        const error =
+            outcome.status === NO_RESPONSE
+                ? lostReply("This may or may not have been done")
+                : outcome.message;
         setProgress({ kind: "failed", error });
     };
     return (
@@ -100,8 +102,7 @@ function Confirmation({ action, onClose }: { action: Action; onClose: () => void
     );
 }
 
-const NO_MATCH =
-    "Nothing was removed, because no cached object matches. Check the spelling, including the host and the port.";
+const CHECK_NAME = "Check the spelling, including the host and the port.";
 
 const PENDING_POLL_MS = 1_000;
 
@@ -120,8 +121,20 @@ function Result({ action, response, estimate }: ResultProps) {
         if (data !== null) setPending(describePending(data));
     }, [data]);
     if (pending !== null) return <p className="message">{pending}</p>;
-    if (found === false || (found === undefined && estimate?.isEmpty)) {
-        return <p className="notice">{NO_MATCH}</p>;
+    if (found === false) {
+        return (
+            <p className="notice">
+                Nothing was removed, because no cached object matches. {CHECK_NAME}
+            </p>
+        );
+    }
+    if (found === undefined && estimate?.isEmpty) {
+        return (
+            <p className="notice">
+                The purge is confirmed, but no cached object matched when this dialog opened.{" "}
+                {CHECK_NAME}
+            </p>
+        );
     }
     return (
         <p className="message good">{action.done ?? "Done. See the Events page for details."}</p>

@@ -3,7 +3,8 @@ import { type Applied, apply, type Change, type Preview, preview } from "../api/
 import type { Outcome } from "../api/http";
 import { shellQuote } from "../domain/shellQuote";
 import { Command, CopyButton } from "./CopyButton";
-import { Modal, useFocusAfter } from "./Modal";
+import { useFocusAfter } from "./focus";
+import { Modal } from "./Modal";
 
 /**
  * Shows a change to origins.yaml, applies it on all nodes, and offers to undo it. If the node reads
@@ -125,10 +126,11 @@ function Moved({ version }: { version: number }) {
     return (
         <>
             <p>
-                The dashboard has moved to another host name. This prints a link that signs you in:
+                The dashboard has moved to another host name. Run this command to get a sign-in
+                link:
             </p>
             <Command line="neuroctl ui" />
-            <p>To undo the change, {version > 1 ? "run:" : "remove the site there."}</p>
+            <p>To undo the change, {version > 1 ? "run:" : "sign in again and remove the site."}</p>
             {version > 1 ? <Command line={`neuroctl config rollback ${version - 1}`} /> : null}
         </>
     );

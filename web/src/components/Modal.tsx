@@ -1,4 +1,5 @@
 import { type ReactNode, useEffect, useRef } from "react";
+import { focusPage } from "./focus";
 
 interface ModalProps {
     isOpen: boolean;
@@ -34,27 +35,4 @@ export function Modal({ isOpen, title, onClose, children }: ModalProps) {
             ) : null}
         </dialog>
     );
-}
-
-function focusPage(): void {
-    document.querySelector("main")?.focus({ preventScroll: true });
-}
-
-/** A ref for an element that an action removes. It passes the focus to the page before it goes. */
-export function handOverFocus(element: HTMLElement): () => void {
-    return () => {
-        if (element.contains(document.activeElement)) focusPage();
-    };
-}
-
-/**
- * Returns a ref for the element that takes the focus whenever `outcome` changes to something other
- * than null. The button that has led to an outcome is disabled or gone, and cannot keep the focus.
- */
-export function useFocusAfter(outcome: unknown) {
-    const element = useRef<HTMLButtonElement>(null);
-    useEffect(() => {
-        if (outcome !== null) element.current?.focus();
-    }, [outcome]);
-    return element;
 }

@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from "react";
 import { type Action, type PurgeScope, purge, purgeOnSite, purgeSite } from "../api/actions";
-import { isSiteTraffic, type Site } from "../domain/siteTraffic";
+import { isSiteTraffic, type Site, siteInWords } from "../domain/siteTraffic";
 import { useResource } from "../store/hooks";
 import { Modal } from "./Modal";
 
@@ -10,7 +10,7 @@ type Scope = PurgeScope | typeof WHOLE_SITE;
 const SCOPES: readonly Scope[] = ["key", "tag", "prefix"];
 
 const LABELS = { key: "URL or key", tag: "Tag", prefix: "URL or key prefix" };
-const LABELS_ON_SITE = { key: "Path or URL", tag: "Tag", prefix: "Start of the paths or URLs" };
+const LABELS_ON_SITE = { key: "Path or URL", tag: "Tag", prefix: "Path or URL prefix" };
 
 interface PurgeDialogProps {
     isOpen: boolean;
@@ -24,8 +24,9 @@ interface PurgeDialogProps {
  * Lets the user choose what to purge. The caller then asks for confirmation in a separate dialog.
  */
 export function PurgeDialog({ isOpen, site, onClose, onChosen }: PurgeDialogProps) {
-    const name = site?.site === "*" ? "the default site" : site?.site;
-    const title = site?.hosts.length ? `Purge on ${name}` : "Purge cached objects";
+    const title = site?.hosts.length
+        ? `Purge from ${siteInWords(site.site)}`
+        : "Purge cached objects";
     return (
         <Modal isOpen={isOpen} title={title} onClose={onClose}>
             <Choice site={site} onClose={onClose} onChosen={onChosen} />
@@ -37,7 +38,7 @@ const TRAFFIC_MS = 60_000;
 
 /**
  * Returns the scheme and host to put in front of a path, or an empty string if the node does that
- * itself. A site with a wildcard has any number of hosts, so that of its top path is chosen.
+ * itself. A wildcard site has many hosts, so this uses the host of its most requested URL.
  */
 function useOriginOfPaths(site: Site | undefined): string {
     const wildcard = site?.hosts.find(({ host }) => host.startsWith("*"));

@@ -1,22 +1,9 @@
 import type { FormEvent } from "react";
 import type { Change } from "../api/config";
 import { restore } from "../domain/changes";
-import { useResource } from "../store/hooks";
+import { useVersions, type Version } from "../store/versions";
 import { Modal } from "./Modal";
 import { Failed, Loading } from "./PanelState";
-
-const HISTORY_MS = 5_000;
-
-interface Version {
-    version: number;
-    applied: string;
-}
-
-/** Polls the versions of origins.yaml, which are listed newest first. */
-export function useVersions(isWanted = true) {
-    const { data, failure } = useResource(isWanted ? "/admin/config/history" : null, HISTORY_MS);
-    return { versions: (data as { versions: Version[] } | null)?.versions ?? [], failure };
-}
 
 interface RestoreDialogProps {
     isOpen: boolean;
@@ -58,7 +45,7 @@ function Choice({ onClose, onChosen }: Omit<RestoreDialogProps, "isOpen">) {
                         </option>
                     ))}
                     {versions.at(-1)?.version === 1 ? (
-                        <option value={0}>The sites that this node was started with</option>
+                        <option value={0}>The startup configuration of this node</option>
                     ) : null}
                 </select>
             </label>

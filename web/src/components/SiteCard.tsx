@@ -9,8 +9,8 @@ import {
 } from "../domain/siteTraffic";
 import { useCanModify, useDisplayedTime } from "../store/hooks";
 import { CachedPages } from "./CachedPages";
+import { handOverFocus } from "./focus";
 import { Link } from "./Link";
-import { handOverFocus } from "./Modal";
 import { SavedBytes } from "./SavedBytes";
 import { SiteCharts } from "./SiteCharts";
 

@@ -2,8 +2,9 @@ import { type FormEvent, type ReactNode, useState } from "react";
 import type { Change } from "../api/config";
 import { LIFETIMES, type LifetimeKey, setLifetime } from "../domain/changes";
 import { useCanModify } from "../store/hooks";
+import { useVersions } from "../store/versions";
 import { Modal } from "./Modal";
-import { RestoreDialog, useVersions } from "./RestoreDialog";
+import { RestoreDialog } from "./RestoreDialog";
 
 const TITLE = "Change a lifetime";
 

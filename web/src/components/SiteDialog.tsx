@@ -10,8 +10,8 @@ import {
     SITE_FIELDS,
     type SiteChoices,
 } from "../domain/changes";
-import { describeListeners, isPublic, listenersAt, type Place } from "../domain/listeners";
-import type { Host, SiteList } from "../domain/siteTraffic";
+import { describeListeners, isPublic, type ListenChoice, listenersAt } from "../domain/listeners";
+import { type Host, type SiteList, siteInWords } from "../domain/siteTraffic";
 import { Review } from "./ChangeDialog";
 import { Modal } from "./Modal";
 import { Failed, Loading } from "./PanelState";
@@ -24,11 +24,10 @@ interface SiteDialogProps {
 
 /** Shows the form that adds or changes a site, and then the change that results from it. */
 export function SiteDialog({ site, onClose }: SiteDialogProps) {
-    const name = site === "*" ? "the default site" : site;
     return (
         <Modal
             isOpen={site !== null}
-            title={site === "" ? "Add a site" : `Change ${name}`}
+            title={site ? `Change ${siteInWords(site)}` : "Add a site"}
             onClose={onClose}
         >
             {site === null ? null : <Loader site={site} onClose={onClose} />}
@@ -58,7 +57,7 @@ interface SiteFormProps {
 function SiteForm({ list, current, onClose }: SiteFormProps) {
     const before = choicesOf(current, list);
     const [entered, setEntered] = useState(before);
-    // A site must be able to stay where it is for as long as its choice for HTTPS is the same.
+    // Keep offering the site's current listeners unless its HTTPS choice has changed.
     const stays = current !== undefined && entered.https === before.https;
     const places = [...new Set([...(stays ? [before.place] : []), ...placesFor(entered, list)])];
     const place = places.includes(entered.place) ? entered.place : (places[0] ?? before.place);
@@ -141,9 +140,9 @@ function SiteForm({ list, current, onClose }: SiteFormProps) {
     );
 }
 
-function placeName(place: Place, { listeners }: SiteChoices): string {
+function placeName(place: ListenChoice, { listeners }: SiteChoices): string {
     if (place === "local") return "This machine only";
-    if (place === "port") return "Another port of all addresses";
+    if (place === "port") return "Public, on another port";
     const name = describeListeners(
         place === "unchanged" ? listeners : listenersAt(place, true, ""),
     );
@@ -151,7 +150,7 @@ function placeName(place: Place, { listeners }: SiteChoices): string {
 }
 
 function reachHint(listeners: readonly string[]): string {
-    if (listeners.length === 0) return "Visitors arrive on the same port as this dashboard.";
+    if (listeners.length === 0) return "The site is served on the same port as this dashboard.";
     return isPublic(listeners)
         ? "The site will be public: anyone who can reach the nodes can visit it."
         : "Other machines cannot reach the site.";
@@ -185,7 +184,7 @@ function httpsOptions({ acme }: SiteList): Record<string, string> {
 
 const HTTPS_HINTS = {
     acme: "The host's DNS records must point to the nodes, and ports 80 and 443 must be open. Applications such as WordPress must also be told to trust X-Forwarded-Proto.",
-    own: "For a proxy that provides HTTPS and is in trusted-proxies, or a cert file in origins.yaml. Without either, browsers warn of an untrusted certificate.",
+    own: "Choose this if a proxy listed in trusted-proxies handles HTTPS, or if origins.yaml names a certificate file. Otherwise browsers will show a certificate warning.",
     off: "Visitors are not redirected to HTTPS.",
 };
 

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
 import { isObject } from "../api/wire";
-import { bytes, count, nodeName } from "../domain/format";
+import { bytes, count, nodeNames } from "../domain/format";
 import { isConditional, nameOf } from "../domain/objectName";
 import { type CachedObject, describeLifetime, readObjects } from "../domain/objects";
 import { explainQuery } from "../screens/screens";
@@ -72,7 +72,7 @@ function Results({ search }: { search: string }) {
                 <p className="calm">More objects match. Enter more of the URL to see them.</p>
             ) : data.complete ? null : (
                 <p className="calm">
-                    Not all nodes finished the search, so more objects may match.
+                    Some nodes did not respond in time, so more objects may match.
                 </p>
             )}
         </>
@@ -140,11 +140,11 @@ function UrlRow({ object }: { object: CachedObject }) {
                     </code>
                 </Link>
                 {object.isUpload ? <small> upload</small> : null}
-                {isConditional(object.key) ? <small> for some requests</small> : null}
+                {isConditional(object.key) ? <small> (conditional variant)</small> : null}
             </th>
             <td className="number">{count(object.requests)}</td>
             <td className="number wide-only">{bytes(object.size)}</td>
-            <td className="wide-only">{object.edges.map(nodeName).join(", ")}</td>
+            <td className="wide-only">{nodeNames(object.edges)}</td>
             <td className="no-break">{describeLifetime(object, now)}</td>
         </tr>
     );

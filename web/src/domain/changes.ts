@@ -4,11 +4,11 @@ import {
     hasHttps,
     isPublic,
     isStandard,
+    type ListenChoice,
     listenersAt,
-    type Place,
 } from "./listeners";
 import { shellQuote } from "./shellQuote";
-import type { Host, SiteList } from "./siteTraffic";
+import { type Host, type SiteList, siteInWords } from "./siteTraffic";
 
 /**
  * The origins.yaml settings that control how long responses are cached, ordered from safest to
@@ -44,7 +44,7 @@ export interface SiteChoices {
     https: "acme" | "own" | "off";
     /** The address with which to turn ACME on, or an empty string if it is on already. */
     email: string;
-    place: Place;
+    place: ListenChoice;
     /** The port, if the place needs one. */
     port: string;
     /** The listeners that the site has, or would get, if its place stays unchanged. */
@@ -76,7 +76,7 @@ export function choicesOf(site: Host | undefined, list: SiteList): SiteChoices {
  * Returns the places at which a site works with its choice for HTTPS, the most likely one first.
  * An automatic certificate needs the standard ports, unless the site has an HTTPS listener already.
  */
-export function placesFor({ https, listeners }: SiteChoices, list: SiteList): Place[] {
+export function placesFor({ https, listeners }: SiteChoices, list: SiteList): ListenChoice[] {
     const isProxied = listeners.length === 0 || list.trusted_proxies.length > 0;
     const mayStay =
         https === "off" || hasHttps(listeners) || (isProxied && (https === "own" || list.acme));
@@ -144,7 +144,7 @@ export function changeSite(before: SiteChoices, after: SiteChoices): Change {
         : "All nodes will use the new settings.";
     const place = `The site will be served only on ${describeListeners(listenersOf(after))}.`;
     return {
-        title: `Change ${site === "*" ? "the default site" : site}`,
+        title: `Change ${siteInWords(site)}`,
         effect: after.place === "unchanged" ? effect : `${effect} ${place}`,
         query: { site, set: set.join("\n"), unset: unset.join("\n"), acme },
         fields: SITE_FIELDS,
@@ -164,10 +164,10 @@ function emailOf({ https, email }: SiteChoices): string {
 
 export function removeSite(hosts: readonly Host[]): Change {
     const names = hosts.map(({ host }) => host);
-    const name = names.map((host) => (host === "*" ? "the default site" : host)).join(", ");
+    const name = new Intl.ListFormat("en-GB").format(names.map(siteInWords));
     return {
         title: `Remove ${name}`,
-        effect: `${name === "the default site" ? "The default site" : `The site ${name}`} and its settings will be removed from all nodes. You can undo this.`,
+        effect: `${names.join() === "*" ? "The default site" : `The site for ${name}`} will be removed from all nodes, with its settings. You can undo this.`,
         query: { remove: names.join() },
         command: neuroctl("site", "remove", names.join()),
     };
@@ -180,7 +180,7 @@ export function removeSite(hosts: readonly Host[]): Change {
 export function setLifetime(site: string, path: string, key: LifetimeKey, time: string): Change {
     const set = `${key}=${time}`;
     return {
-        title: `Cache ${site === "*" ? path || "the default site" : site + path} for ${time}`,
+        title: `Cache ${site === "*" ? path || siteInWords(site) : site + path} for ${time}`,
         effect: `${LIFETIMES[key].effect} Pages that are already cached keep their old lifetime unless you purge them.`,
         query: { site, path, set },
         fields: { path: "Paths", [key]: "Lifetime" },
@@ -190,8 +190,8 @@ export function setLifetime(site: string, path: string, key: LifetimeKey, time: 
 
 export function restore(version: number): Change {
     return {
-        title: `Restore version ${version}`,
-        effect: "All nodes will use this earlier origins.yaml, which undoes every change since. Pages that are already cached remain in the cache until they expire or you purge them.",
+        title: version === 0 ? "Restore the startup configuration" : `Restore version ${version}`,
+        effect: "All nodes will use this earlier origins.yaml. This undoes all later changes. Pages that are already cached remain in the cache until they expire or you purge them.",
         query: { version: String(version) },
         command: neuroctl("config", "rollback", String(version)),
     };

@@ -43,7 +43,7 @@ test("only the longest lifetime is endless", () => {
 });
 
 test("the effect of a purge names the uploads", () => {
-    const response = { objects: 3, bytes: 1, edges: [1], complete: true };
+    const response = { objects: 3, bytes: 1, edges: [1], complete: true, missing_nodes: [] };
     expect(describeRemoval({ ...response, uploads: 2 })).toContain("deletes 2 uploads");
     expect(describeRemoval({ ...response, uploads: 0 })).not.toContain("upload");
 });

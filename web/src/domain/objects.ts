@@ -1,5 +1,5 @@
 import { isObject } from "../api/wire";
-import { bytes, count, counted, freshness, NO_DATA } from "./format";
+import { bytes, counted, freshness, NO_DATA, nodeNames } from "./format";
 
 /** A cached object (GET /admin/top and /admin/object). */
 export interface CachedObject {
@@ -16,7 +16,8 @@ export interface CachedObject {
 
 /**
  * HTTP's longest lifetime of 2^31 seconds stands for "forever" (RFC 9111, section 1.2.2). Uploads
- * have it by default. The limit is half of that, because the remaining time keeps shrinking.
+ * have it by default. Anything above half of that counts as forever, because the remaining time
+ * falls as the object ages.
  */
 const FOREVER_MS = 2 ** 30 * 1000;
 
@@ -87,28 +88,27 @@ export function describePending(value: unknown): string | null {
     return `Pending: the old content may still be served by ${nodes.join(", ")}. If you know that a node is powered off, run neuroctl cluster fence ID to stop waiting for it.`;
 }
 
-/**
- * Describes what a purge would remove. `value` is the response to GET /admin/purge, or null if the
- * request failed.
- */
-export function describeRemoval(value: unknown): string {
-    const objects = isObject(value) ? numberOrNull(value.objects) : null;
-    if (!isObject(value) || objects === null) {
-        return "The number of affected objects is unknown because the node did not respond in time.";
-    }
-    const edges = Array.isArray(value.edges) ? value.edges.length : 0;
-    const nodes = Array.isArray(value.missing_nodes) ? value.missing_nodes : [];
-    const missing = nodes.length === 0 ? "" : ` Timed out waiting for n${nodes.join(", n")}.`;
-    if (objects === 0) return `No matching object was found.${missing}`;
-    const about = value.complete === true ? "about" : "at least";
-    const what = `${count(objects)} ${objects === 1 ? "object" : "objects"}`;
-    const where = `${edges} ${edges === 1 ? "node" : "nodes"}`;
-    return `Removes ${about} ${what}, ${bytes(numberOrNull(value.bytes))}, on ${where}.${describeUploads(value)}${missing}`;
+/** The response to GET /admin/purge. */
+export interface PurgeCount {
+    objects: number;
+    uploads: number;
+    bytes: number;
+    edges: readonly number[];
+    complete: boolean;
+    missing_nodes: readonly number[];
 }
 
-function describeUploads({ uploads }: Readonly<Record<string, unknown>>): string {
-    if (typeof uploads !== "number" || uploads === 0) return "";
-    return ` This deletes ${counted(uploads, "upload")}, which no origin can supply again.`;
+/** Describes what a purge would remove. */
+export function describeRemoval(found: PurgeCount): string {
+    const { objects, uploads, edges, missing_nodes: silent } = found;
+    const missing = silent.length === 0 ? "" : ` ${nodeNames(silent)} did not respond.`;
+    if (objects === 0) return `No matching object was found.${missing}`;
+    const what = `${found.complete ? "about" : "at least"} ${counted(objects, "object")}`;
+    const deleted =
+        uploads === 0
+            ? ""
+            : ` This deletes ${counted(uploads, "upload")}, which no origin can supply again.`;
+    return `Removes ${what}, ${bytes(found.bytes)}, on ${counted(edges.length, "node")}.${deleted}${missing}`;
 }
 
 /**

@@ -140,6 +140,11 @@ export function siteName(site: string): string {
     return site === "*" ? "Default site" : site;
 }
 
+/** Works like {@link siteName}, for the middle of a sentence. */
+export function siteInWords(site: string): string {
+    return site === "*" ? "the default site" : site;
+}
+
 const LISTS = ["paths", "clients", "agents", "statuses", "reasons"] as const;
 export type ListName = (typeof LISTS)[number];
 

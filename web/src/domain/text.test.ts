@@ -112,23 +112,22 @@ test("the command for a purge has the whole URL", () => {
     );
 });
 
+const COUNTED = { uploads: 0, complete: true, missing_nodes: [] };
+
 test("the effect of a purge includes the size and the nodes", () => {
-    const response = { objects: 1204, bytes: 3.1 * 2 ** 30, edges: [1, 2, 3], complete: true };
+    const response = { ...COUNTED, objects: 1204, bytes: 3.1 * 2 ** 30, edges: [1, 2, 3] };
     expect(describeRemoval(response)).toBe("Removes about 1,204 objects, 3.1 GiB, on 3 nodes.");
-    expect(describeRemoval({ objects: 1, bytes: 10, edges: [2], complete: true })).toBe(
+    expect(describeRemoval({ ...COUNTED, objects: 1, bytes: 10, edges: [2] })).toBe(
         "Removes about 1 object, 10 B, on 1 node.",
     );
 });
 
-test("an incomplete count is a minimum, and a missing one is unknown", () => {
-    const response = { objects: 100_000, bytes: 2 ** 20, edges: [1], complete: false };
+test("an incomplete count is a minimum", () => {
+    const response = { ...COUNTED, objects: 100_000, bytes: 2 ** 20, edges: [1], complete: false };
     expect(describeRemoval(response)).toMatch(/^Removes at least 100,000 objects/);
     expect(describeRemoval({ ...response, objects: 0, missing_nodes: [2, 4] })).toBe(
-        "No matching object was found. Timed out waiting for n2, n4.",
+        "No matching object was found. n2, n4 did not respond.",
     );
-    for (const nothing of [null, {}, { objects: "3" }]) {
-        expect(describeRemoval(nothing)).toMatch(/is unknown/);
-    }
 });
 
 test("commands name the loopback address instead of the dashboard's host under localhost", () => {

@@ -142,7 +142,7 @@ function Answer({ url }: { url: string }) {
     );
 }
 
-/** Takes the place of "No request yet" for a URL that no visitor has sent in this form. */
+/** Shown instead of "No request yet" when the URL was shortened or redacted. */
 function Incomplete({ name }: { name: string }) {
     const isCut = isTruncated(name);
     return (
@@ -154,7 +154,7 @@ function Incomplete({ name }: { name: string }) {
                 </h2>
                 <p>
                     {isCut
-                        ? "The lists shorten long URLs, and this node does not know the rest of this one. Enter the whole URL above."
+                        ? "This URL was shortened for display. Enter the full URL above."
                         : "The dashboard hides values that may be secret. Replace REDACTED above with the value that visitors send."}
                 </p>
             </section>

@@ -96,8 +96,8 @@ export function FirstRun({ onEnd }: { onEnd: () => void }) {
                         <p>To add it here, sign in with an admin token.</p>
                     )}
                     <p>
-                        To try an application on this machine only, restart the node like this, and
-                        open the dashboard’s link that it prints:
+                        To try an application on this machine only, restart the node like this, then
+                        open the dashboard link that it prints:
                     </p>
                     <Command line="neurod localhost:3000" />
                 </Step>

@@ -1,5 +1,5 @@
 import { useMemo, useState } from "react";
-import { type Action, prefetch, purge } from "../api/actions";
+import { type Action, deleteUpload, prefetch, purge } from "../api/actions";
 import type { WireEvent } from "../api/wire";
 import { ActionDialog } from "../components/ActionDialog";
 import { Link } from "../components/Link";
@@ -7,7 +7,16 @@ import { Panel } from "../components/Panel";
 import { Empty, Failed, Loading } from "../components/PanelState";
 import { describeEvent, prefetchReason } from "../domain/describeEvent";
 import { type Explanation, readExplanation } from "../domain/explanation";
-import { ago, bytes, count, exactTime, millis, NO_DATA, nodeName } from "../domain/format";
+import {
+    ago,
+    bytes,
+    count,
+    exactTime,
+    millis,
+    NO_DATA,
+    nodeName,
+    nodeNames,
+} from "../domain/format";
 import { family } from "../domain/importance";
 import { isUnderCache, keyOf, nameOf, purgeName, visiblePrefix } from "../domain/objectName";
 import {
@@ -94,36 +103,23 @@ export function ObjectScreen({ name }: { name: string }) {
                 ) : null}
                 {isMissing ? <Missing explanation={explanation} /> : null}
                 {isUnsure ? (
-                    <Empty>The nodes that replied have no copy, but not all nodes replied.</Empty>
+                    <Empty>No copy was found, but some nodes did not respond.</Empty>
                 ) : null}
                 {!isLive || object !== null ? (
                     <Facts object={object} localCopy={readLocalCopy(data)} history={history} />
                 ) : null}
                 {readMissingNodes(data).map((id) => (
                     <p key={id} className="soft">
-                        {nodeName(id)} did not reply, and may have a copy too.
+                        {nodeName(id)} did not respond, and may have a copy too.
                     </p>
                 ))}
             </Panel>
-            <Panel title="History" note="from the loaded events">
+            <Panel title="History" note="from the loaded events, except purges by tag">
                 <History events={history} />
             </Panel>
             <ActionDialog action={action} onClose={close} />
         </>
     );
-}
-
-/** Returns the purge of an upload, which cannot be undone. */
-function deleteUpload(name: string): Action {
-    return {
-        ...purge("key", name),
-        title: `Delete the upload ${name}`,
-        effect: "The nodes hold the only copies. Requests for it will fail until it is uploaded again.",
-        countPaths: undefined,
-        confirm: "delete",
-        button: "Delete",
-        done: "Deleted. No node will serve the upload again.",
-    };
 }
 
 function Missing({ explanation }: { explanation: Explanation | null }) {
@@ -194,7 +190,7 @@ function Facts({ object, localCopy, history }: FactsProps) {
                 name="Lifetime"
                 value={object === null ? NO_DATA : describeLifetime(object, now)}
             />
-            <Fact name="Cached on" value={object?.edges.map(nodeName).join(" ") || NO_DATA} />
+            <Fact name="Cached on" value={nodeNames(object?.edges ?? []) || NO_DATA} />
             <Fact name="Hits" value={count(object?.requests ?? null)} />
             {object?.isUpload ? null : (
                 <>

@@ -267,6 +267,7 @@ paths:
         key: Selects the object with this key or URL.
         prefix: Selects the objects whose key or URL starts with this prefix.
         all: Set to "true" to select all objects.
+        site: Counts only within the site that lists this host.
       responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$PurgeCount } } }
   /admin/slab:
     get:

@@ -224,7 +224,8 @@ public final class CacheInspector {
         if (!NameParser.isObject(url.strip())) {
             return likely;
         }
-        // A site may have pages under /cache/ too, but only a visitor's request shows that.
+        // /cache/X names a stored object, unless there is none and visitors have requested a page
+        // with that path.
         UrlReport object = report(parser.routes(), parser.parse(url).getFirst());
         boolean isVisited = likely.copy() != null || !likely.history().outcomes().isEmpty();
         return object.copy() == null && isVisited ? likely : object;

@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
@@ -469,7 +470,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 Purge purge =
                         host.startsWith("*")
                                 ? new Purge(
-                                        Purge.Target.TAGS, List.of(Route.wildcardTag(host)), false)
+                                        Purge.Target.TAGS, List.of(SiteTags.ofWildcard(host)), false)
                                 : new Purge(
                                         Purge.Target.PREFIX,
                                         List.of("//" + HostMap.normalized(host) + "/"),

@@ -183,6 +183,7 @@ final class SiteTokenPurgeTest {
                 "mine.test|{`tags`:[`a`]}|mine.test/a www.mine.test/a",
                 "mine.test|{`tags`:[`a`],`soft`:true}|mine.test/a www.mine.test/a",
                 "mine.test|{`tags`:[`neurocache-site:default`,`neurocache-host:other.test`]}|''",
+                "mine.test|{`tags`:[`neurocache-host:mine.test`]}|''",
                 "mine.test|{`tags`:[`neurocache-group:other.test/neurocache-pages`]}|''",
                 "mine.test|{`prefix`:`https://*`}|" + WHOLE_SITE,
                 "mine.test|{`all`:true}|" + WHOLE_SITE,

@@ -397,6 +397,9 @@ class NodeCommandsIT {
         assertEquals(2, run("cache", "purge", "--tag", "t", "--site", ""));
         assertEquals(0, run("cache", "purge", "--tag", "t", "--site", "a.example"));
         assertEquals("{\"soft\":false,\"tags\":[\"t\"],\"site\":\"a.example\"}", bodies.getLast());
+        pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");
+        assertEquals(0, run("cache", "purge", "--prefix=img/", "--site=a.example", "--dry-run"));
+        assertEquals("/admin/purge?prefix=img%2F&site=a.example", targets.getLast());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;

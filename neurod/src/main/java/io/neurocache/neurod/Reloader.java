@@ -2,6 +2,7 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.model.config.Listener;

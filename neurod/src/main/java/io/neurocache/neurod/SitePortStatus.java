@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.admin.Unavailability;

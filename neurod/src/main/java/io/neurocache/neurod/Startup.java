@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.base.Plural;
 import io.neurocache.base.Version;
 import io.neurocache.cluster.server.CacheListener;

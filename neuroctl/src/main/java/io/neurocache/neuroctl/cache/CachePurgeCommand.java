@@ -112,9 +112,9 @@ public final class CachePurgeCommand implements Action.OnEdge {
     @Override
     public void run(Io io) throws IOException {
         checkTags(io);
-        if (onlySite != null && (onlySite.isBlank() || includesUploads || isDryRun)) {
+        if (onlySite != null && (onlySite.isBlank() || includesUploads)) {
             throw CommandException.usage(
-                    "--site requires a NAME, and cannot be combined with --uploads or --dry-run");
+                    "--site requires a NAME, and cannot be combined with --uploads");
         }
         OnlySite site = new OnlySite(io);
         keys = site.complete(NameList.of(keys));
@@ -276,7 +276,10 @@ public final class CachePurgeCommand implements Action.OnEdge {
         EdgeClient client = io.edgeForWrites();
         Count sum = new Count(0, true);
         for (String value : values) {
-            String path = EdgeClient.query("/admin/purge", parameter, value);
+            String path =
+                    onlySite == null
+                            ? EdgeClient.query("/admin/purge", parameter, value)
+                            : EdgeClient.query("/admin/purge", parameter, value, "site", onlySite);
             AdminReply.PurgeCount count = client.json(path, AdminReply.PurgeCount.class);
             io.warnOfMissing(count.missingNodes());
             sum = new Count(sum.objects() + count.objects(), sum.isComplete() && count.complete());

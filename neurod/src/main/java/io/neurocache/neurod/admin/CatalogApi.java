@@ -2,6 +2,10 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.NameParser;
+import io.neurocache.edge.handler.access.SiteLimit;
+import io.neurocache.edge.handler.access.ChosenSite;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
@@ -91,11 +95,11 @@ final class CatalogApi {
     private static final int MAX_BOUND_CHARS = 512;
 
     /**
-     * Matches prefixes that include URL parameters. Read-only clients may not search by such a
+     * Matches prefixes that include URL parameters, a nested URL or a link's signature. Read-only clients may not search by such a
      * prefix, because doing so would let them guess the secrets that {@link UrlText} hides, one
      * character at a time.
      */
-    private static final Predicate<String> PARAMETERS = Pattern.compile("[?;].").asPredicate();
+    private static final Predicate<String> PARAMETERS = Pattern.compile("[?;].|/.*://.|/expires.*signature").asPredicate();
 
     private final Edge edge;
     private final ClusterServer cluster;
@@ -134,15 +138,34 @@ final class CatalogApi {
      *
      * @param names the cache keys to try, most likely first, or the prefixes to match if {@code
      *     isKey} is false
-     * @param search a further condition on the objects that have one of the prefixes
+     * @param filter a further condition on the keys
      * @param parameter the query parameters that select the same objects on another node
      */
     private record Selection(
-            boolean isKey, List<String> names, NameSearch search, String parameter) {
+            boolean isKey, List<String> names, Predicate<String> filter, String parameter) {
         boolean matches(String key) {
-            return isKey
-                    ? names.contains(key)
-                    : names.stream().anyMatch(key::startsWith) && search.matches(key);
+            return (isKey ? names.contains(key) : names.stream().anyMatch(key::startsWith))
+                    && filter.test(key);
+        }
+    }
+
+    /**
+     * The keys that a search still needs. An empty bound does not apply.
+     *
+     * @param beforeShown an upper bound for the keys as they are shown, with their secrets hidden
+     */
+    private record Range(String after, String before, String beforeShown) {
+        boolean contains(String key) {
+            return ObjectSearch.isBetween(after, key, before)
+                    && (beforeShown.isEmpty() || UrlText.of(key).compareTo(beforeShown) < 0);
+        }
+
+        /** The names of the bounds with secrets include "key", so that the access log hides them. */
+        String parameters() {
+            return "&after_key=%s&before_key=%s&before_shown=%s".formatted(
+                    encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS))),
+                    before.length() > MAX_BOUND_CHARS ? "" : encode(before),
+                    beforeShown.length() > MAX_BOUND_CHARS ? "" : encode(beforeShown));
         }
     }
 
@@ -165,33 +188,54 @@ final class CatalogApi {
     }
 
     private Selection select(Exchange exchange, Query query) throws RequestException {
-        String key = query.text("key");
-        String prefix = query.text("prefix");
+        boolean isKey = query.values().containsKey("key");
+        String parameter = isKey ? "key" : "prefix";
+        String name = query.text(parameter);
+        String search = query.text("search");
+        NameParser parser = edge.names();
         try {
-            if (query.values().containsKey("key")) {
-                List<String> keys = edge.names().storedKeys(key);
-                List<String> all =
-                        Stream.concat(keys.stream(), keys.stream().map(CacheKey::conditional))
-                                .toList();
-                return new Selection(true, all, NameSearch.ALL, "key=" + encode(key));
+            Function<String, List<String>> parse = isKey ? this::keysOf : parser::storedPrefixes;
+            List<String> names = List.of("");
+            Predicate<String> filter = NameSearch.of(search)::matches;
+            SiteLimit site = query.text("site").isEmpty() ? null : new ChosenSite(query.text("site"));
+            if (isKey || !name.isEmpty()) {
+                names = site == null ? parse.apply(name) : namesOn(site, parser.routes(), name, parse);
             }
-            List<String> prefixes =
-                    prefix.isEmpty() ? List.of("") : edge.names().storedPrefixes(prefix);
-            if (scopes.apply(exchange) == Scope.READ && prefixes.stream().anyMatch(PARAMETERS)) {
+            if (site != null) {
+                filter = filter.and(key -> site.covers(parser.routes(), key));
+            }
+            if (!isKey && scopes.apply(exchange) == Scope.READ && names.stream().anyMatch(PARAMETERS)) {
                 throw new RequestException(
                         403,
                         "Searching by a prefix that includes URL parameters requires the purge"
                                 + " scope.");
             }
-            String search = query.text("search");
             return new Selection(
-                    false,
-                    prefixes,
-                    NameSearch.of(search),
-                    "prefix=" + encode(prefix) + "&search=" + encode(search));
+                    isKey,
+                    names,
+                    filter,
+                    "%s=%s&search=%s&site=%s".formatted(parameter, encode(name), encode(search), encode(query.text("site"))));
         } catch (IllegalArgumentException e) {
             throw new RequestException("Invalid name: " + e.getMessage() + ".");
         }
+    }
+
+    private List<String> keysOf(String name) {
+        List<String> keys = edge.names().storedKeys(name);
+        return Stream.concat(keys.stream(), keys.stream().map(CacheKey::conditional)).toList();
+    }
+
+    /** Returns the keys or prefixes that a name has on a site, as a purge would find them. */
+    private static List<String> namesOn(
+            SiteLimit site, Routes routes, String name, Function<String, List<String>> parse)
+            throws RequestException {
+        List<String> names =
+                site.withHosts(routes, name).stream().map(parse).flatMap(List::stream).toList();
+        // The prefix of all pages has no host.
+        if (!names.contains("https://") && names.stream().noneMatch(each -> site.covers(routes, each))) {
+            throw new RequestException(site.refusal(routes));
+        }
+        return names;
     }
 
     private static String encode(String text) {
@@ -203,7 +247,7 @@ final class CatalogApi {
         int limit = query.count("limit", DEFAULT_TOP, MAX_TOP);
         boolean isByBytes = query.text("by").equals("bytes");
         Rank rank = (requests, size) -> (double) requests * (isByBytes ? size : 1);
-        if (selection.search.equals(NameSearch.ALL)) {
+        if (NameSearch.of(query.text("search")).equals(NameSearch.ALL)) {
             limiter(tops, exchange, 16)
                     .start(exchange, () -> Responses.json(exchange, top(selection, rank, limit)));
             return;
@@ -214,7 +258,7 @@ final class CatalogApi {
                     boolean isAll = !found.more() && found.missingNodes().isEmpty();
                     Responses.json(exchange, new Top(ranked(found.objects(), rank, limit), isAll));
                 };
-        search(exchange, query, selection, "", MAX_TOP, receiver);
+        search(exchange, query, selection, null, MAX_TOP, receiver);
     }
 
     /** Computes an object's rank from its number of requests and its size in bytes. */
@@ -319,7 +363,7 @@ final class CatalogApi {
     void object(Exchange exchange, Query query) throws RequestException {
         Selection selection = select(exchange, new Query(Map.of("key", query.text("key"))));
         Receiver receiver = found -> Responses.json(exchange, best(selection.names, found));
-        search(exchange, query, selection, "", limit(query), receiver);
+        search(exchange, query, selection, null, limit(query), receiver);
     }
 
     private Found best(List<String> keys, Listing listing)
@@ -351,7 +395,7 @@ final class CatalogApi {
                             + " tag.");
         }
         Receiver receiver = found -> Responses.json(exchange, count(found));
-        search(exchange, query, select(exchange, query), "", limit(query), receiver);
+        search(exchange, query, select(exchange, query), null, limit(query), receiver);
     }
 
     static PurgeCount count(Listing listing) {
@@ -377,26 +421,31 @@ final class CatalogApi {
 
     void findKey(Exchange exchange, Query query, String key, Receiver receiver)
             throws RequestException {
-        search(exchange, query, exactly(key), "", limit(query), receiver);
+        search(exchange, query, exactly(key), null, limit(query), receiver);
     }
 
     private static Selection exactly(String key) {
-        return new Selection(true, List.of(key), NameSearch.ALL, "exact_key=" + encode(key));
+        return new Selection(true, List.of(key), _ -> true, "exact_key=" + encode(key));
     }
 
     private static int limit(Query query) throws RequestException {
         return query.count("limit", MAX_OBJECTS, MAX_OBJECTS);
     }
 
+    /**
+     * Searches all nodes.
+     *
+     * @param after the key after which a listing in the order of the keys starts, or null for a result whose order must not reveal their secrets
+     */
     private void search(
             Exchange exchange,
             Query query,
             Selection selection,
-            String after,
+            @Nullable String after,
             int limit,
             Receiver receiver)
             throws RequestException {
-        var search = new ObjectSearch(after, limit);
+        var search = after == null ? ObjectSearch.hidingSecrets(limit) : new ObjectSearch(after, limit);
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
@@ -412,24 +461,24 @@ final class CatalogApi {
                 scopes.apply(exchange), _ -> new BlockingRequests("object-search", max));
     }
 
-    private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, String after)
+    private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, @Nullable String after)
             throws IOException, InterruptedException {
-        // The range bounds may contain secrets. Their parameter names include "key" so that the
-        // access log redacts them.
-        String start = encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS)));
-        String path = "/admin/stored?" + selection.parameter + "&after_key=" + start;
+        Function<String, Range> range =
+                before -> after == null ? new Range("", "", before) : new Range(after, before, "");
         SortedMap<Integer, ObjectSearch.Source> nodes = new TreeMap<>();
         for (Reply.Member member : relay.members()) {
-            nodes.put(member.id(), (from, before) -> pageOf(member, path, from, before));
+            nodes.put(member.id(), (from, before) -> pageOf(member, selection, range.apply(before), from));
         }
-        nodes.put(cluster.status().node(), (from, before) -> page(selection, after, from, before));
+        nodes.put(cluster.status().node(), (from, before) -> page(selection, range.apply(before), from));
+        // A peer of an older release ignores the parameters of the filter.
+        nodes.replaceAll((_, source) -> source.only(selection.filter));
         return nodes;
     }
 
-    private Page pageOf(Reply.Member member, String path, int from, String before)
+    private Page pageOf(Reply.Member member, Selection selection, Range range, int from)
             throws IOException, InterruptedException {
-        String bound = before.length() > MAX_BOUND_CHARS ? "" : encode(before);
-        return relay.get(member, path + "&from=" + from + "&before_key=" + bound, Page.class);
+        String path = "/admin/stored?" + selection.parameter + "&from=" + from + range.parameters();
+        return relay.get(member, path, Page.class);
     }
 
     /** Responds to another node's search with one page of this node's objects. */
@@ -437,18 +486,17 @@ final class CatalogApi {
         String exact = query.text("exact_key");
         Selection selection = exact.isEmpty() ? select(exchange, query) : exactly(exact);
         int from = query.count("from", 1, Integer.MAX_VALUE);
-        String after = query.text("after_key");
-        String before = query.text("before_key");
-        pages.start(exchange, () -> Responses.json(exchange, page(selection, after, from, before)));
+        var range = new Range(query.text("after_key"), query.text("before_key"), query.text("before_shown"));
+        pages.start(exchange, () -> Responses.json(exchange, page(selection, range, from)));
     }
 
-    private Page page(Selection selection, String after, int from, String before)
+    private Page page(Selection selection, Range range, int from)
             throws IOException, InterruptedException {
         if (selection.isKey) {
             return new Page(lookUp(selection.names).stream().map(this::copy).toList(), 0);
         }
         Predicate<String> wanted =
-                key -> selection.matches(key) && ObjectSearch.isBetween(after, key, before);
+                key -> selection.matches(key) && range.contains(key);
         List<CachedObject> found = new ArrayList<>();
         long endNanos = System.nanoTime() + PAGE_TIME.toNanos();
         int next = from;

@@ -202,8 +202,8 @@ record ConfigApi(
     }
 
     /**
-     * Edits a file, and rejects the edit if it introduces errors. These name only the setting,
-     * because their positions refer to a file that the operator has never seen.
+     * Edits a file, and rejects the edit if it introduces errors. The errors omit line numbers,
+     * because the operator has not seen the edited file.
      */
     private String checkedEdit(String text, Query query) throws RequestException {
         String edited = edit(text, query);
@@ -211,7 +211,7 @@ record ConfigApi(
         String shortForm = "^" + Pattern.quote(query.text("add")) + " \"";
         requireNone(
                 addedErrors(text, edited).stream()
-                        .map(error -> error.replaceFirst("^origins\\.yaml[:\\d]*: ", ""))
+                        .map(ConfigApi::withoutPosition)
                         .map(error -> error.replaceFirst(shortForm, "origin \""))
                         .toList());
         return edited;
@@ -313,7 +313,7 @@ record ConfigApi(
         return OriginLoops.between(active.get(), next, own);
     }
 
-    /** Only a node without peers knows in advance that a site would lose all of its ports. */
+    /** Returns an error for each site that would have no open port. Only a single node checks this, because a peer may be able to open the port. */
     private List<String> portProblems(Origins next) {
         return members.members().size() <= 1
                 ? PortCheck.problems(active.get(), edge.openListeners(), next)
@@ -426,7 +426,7 @@ record ConfigApi(
     }
 
     private static String withoutPosition(String error) {
-        return error.replaceFirst(":\\d+(:\\d+)?:", ":");
+        return error.replaceFirst("^origins\\.yaml[:\\d]*: ", "");
     }
 
     private List<String> errorsIn(String text, String replaced) {

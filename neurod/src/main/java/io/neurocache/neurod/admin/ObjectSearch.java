@@ -1,5 +1,11 @@
 package io.neurocache.neurod.admin;
 
+import java.util.function.Predicate;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.base.Sha256;
+import java.util.function.UnaryOperator;
+import java.util.UUID;
+import java.util.Map;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
 import io.neurocache.neurod.common.http.NodeReplies;
@@ -29,8 +35,11 @@ final class ObjectSearch {
     private final String after;
     private final int limit;
 
+    /** Returns the text by which a key is sorted. */
+    private final UnaryOperator<String> position;
+
     /**
-     * The results so far, by key. This field, {@link #chars} and {@link #before} are guarded by
+     * The results so far, by position. This field, {@link #chars} and {@link #before} are guarded by
      * {@code this}.
      */
     private final NavigableMap<String, CachedObject> found = new TreeMap<>();
@@ -38,7 +47,7 @@ final class ObjectSearch {
     private int chars;
 
     /**
-     * The lowest key that has been dropped from the results, or an empty string if no key has been
+     * The lowest position that has been dropped from the results, or an empty string if no key has been
      * dropped.
      */
     private String before = "";
@@ -54,9 +63,19 @@ final class ObjectSearch {
     interface Source {
         /**
          * Returns the page that starts at position {@code from}. If {@code before} is not empty,
-         * keys greater than or equal to it may be omitted.
+         * objects at this position or a later one may be omitted.
          */
         Page read(int from, String before) throws IOException, InterruptedException;
+
+        /** Returns a source that leaves out the objects whose keys do not meet a condition. */
+        default Source only(Predicate<String> keys) {
+            return (from, before) -> {
+                Page page = read(from, before);
+                return new Page(
+                        page.objects().stream().filter(each -> keys.test(each.key())).toList(),
+                        page.next());
+            };
+        }
     }
 
     /**
@@ -64,8 +83,28 @@ final class ObjectSearch {
      * empty string to start from the beginning.
      */
     ObjectSearch(String after, int limit) {
+        this(after, limit, key -> key);
+    }
+
+    private ObjectSearch(String after, int limit, UnaryOperator<String> position) {
         this.after = after;
         this.limit = limit;
+        this.position = position;
+    }
+
+    /**
+     * Creates a search that sorts keys as they are shown, and at random where only their secrets
+     * differ. Otherwise, a client could find a secret by visiting URLs that sort around it.
+     */
+    static ObjectSearch hidingSecrets(int limit) {
+        String salt = UUID.randomUUID().toString();
+        return new ObjectSearch(
+                "",
+                limit,
+                key -> {
+                    String shown = UrlText.of(key);
+                    return shown.equals(key) ? key : shown + " " + Sha256.hex(salt + key);
+                });
     }
 
     /** Runs the search, and blocks until all nodes have finished or the timeout expires. */
@@ -102,14 +141,16 @@ final class ObjectSearch {
     }
 
     private synchronized void add(CachedObject copy) {
-        if (!isBetween(after, copy.key(), before)) {
+        String at = position.apply(copy.key());
+        if (!isBetween(after, at, before)) {
             return;
         }
-        chars += found.containsKey(copy.key()) ? 0 : copy.key().length();
-        found.merge(copy.key(), copy, ObjectSearch::merge);
+        chars += found.containsKey(at) ? 0 : copy.key().length();
+        found.merge(at, copy, ObjectSearch::merge);
         while (found.size() > limit || chars > MAX_CHARS) {
-            before = found.pollLastEntry().getKey();
-            chars -= before.length();
+            Map.Entry<String, CachedObject> last = found.pollLastEntry();
+            before = last.getKey();
+            chars -= last.getValue().key().length();
         }
     }
 

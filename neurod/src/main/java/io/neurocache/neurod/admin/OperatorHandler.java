@@ -109,7 +109,8 @@ public final class OperatorHandler implements ExchangeHandler {
     private final ReloadApi reloads;
     private final BlockingRequests past = new BlockingRequests("past", 16);
 
-    // A node waits for its peers' histories, so their requests to it have a limit of their own.
+    // Peers' requests have their own limit. Otherwise, two nodes that wait for each other could use
+    // up all slots.
     private final BlockingRequests ownPast = new BlockingRequests("own-past", 16);
 
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);

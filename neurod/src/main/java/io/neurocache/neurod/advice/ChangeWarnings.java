@@ -32,7 +32,7 @@ public record ChangeWarnings(Origins old, Origins next) {
         add(
                 warnings,
                 "these sites would become reachable at more addresses (%s); give each one its own"
-                        + " listen to keep it private",
+                        + " \"listen\" setting to keep it private",
                 DroppedAccess.published(old, next).stream());
         add(
                 warnings,

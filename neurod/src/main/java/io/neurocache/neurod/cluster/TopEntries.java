@@ -1,5 +1,6 @@
 package io.neurocache.neurod.cluster;
 
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.raft.ByteString;
@@ -36,7 +37,12 @@ public final class TopEntries {
     public TopEntries(ClusterAccess cluster, int limit, ToDoubleFunction<CacheEntry> rank) {
         this.cluster = cluster;
         this.limit = limit;
-        this.order = Comparator.comparingDouble(rank);
+        // Ties must not keep the catalog's order, which would reveal the secrets in its keys.
+        this.order =
+                Comparator.comparingDouble(rank)
+                        .thenComparingLong(entry -> entry.object().expires())
+                        .thenComparing(entry -> entry.object().hash())
+                        .thenComparing(entry -> UrlText.of(entry.key().text()), Comparator.reverseOrder());
         this.best = new PriorityQueue<>(order);
     }
 

@@ -20,7 +20,7 @@ public final class OriginLoops {
         return loops(next, own).stream()
                 .filter(origin -> !known.contains(origin))
                 .map(origin ->
-                        "origin \"%s\": the node itself listens on port %d, so requests would go round in a loop; the application needs a port of its own"
+                        "origin \"%s\": the node itself listens on port %d, so requests would loop back to the node; the application needs a port of its own"
                                 .formatted(origin, origin.port()))
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.config;
 
+import java.util.stream.Collectors;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
@@ -22,11 +23,6 @@ import org.jspecify.annotations.Nullable;
  * so that the change cannot hold back later ones.
  */
 public final class PortCheck {
-    /** How to let an ordinary user listen on ports 80 and 443. */
-    public static final String LOW_PORTS =
-            "ports below 1024 require AmbientCapabilities=CAP_NET_BIND_SERVICE in the systemd unit,"
-                    + " or sysctl net.ipv4.ip_unprivileged_port_start=80";
-
     /** How to move a site of a running node. */
     public static final String OTHER_PORT =
             "to use another port, choose it in the dashboard's form for the site, or give the site"
@@ -80,7 +76,7 @@ public final class PortCheck {
     public static List<String> warnings(Origins active, Set<Listener> open, Origins next) {
         var ports = new PortCheck(open);
         Map<String, Site> before = active.routes().sites().byHost();
-        Map<String, List<String>> byFailure = new LinkedHashMap<>();
+        Map<String, List<HostPort>> byFailure = new LinkedHashMap<>();
         next.routes().sites().byHost().entrySet().stream()
                 .flatMap(site -> added(before.get(site.getKey()), site.getValue()))
                 .distinct()
@@ -88,16 +84,15 @@ public final class PortCheck {
                 .forEach(listener ->
                         byFailure
                                 .computeIfAbsent(ports.failure(listener), _ -> new ArrayList<>())
-                                .add(listener.address().toString()));
-        return byFailure.entrySet().stream()
-                .map(each ->
-                        "this node cannot listen on %s: %s; %s%s"
-                                .formatted(
-                                        String.join(" or ", each.getValue()),
-                                        each.getKey(),
-                                        each.getKey().contains("denied") ? LOW_PORTS + "; " : "",
-                                        OTHER_PORT))
-                .toList();
+                                .add(listener.address()));
+        return byFailure.entrySet().stream().map(each -> warning(each.getValue(), each.getKey())).toList();
+    }
+
+    private static String warning(List<HostPort> addresses, String failure) {
+        String where = addresses.stream().map(String::valueOf).collect(Collectors.joining(" or "));
+        StartException e =
+                BindErrors.ofSite(where, addresses.getFirst().port(), OTHER_PORT, new IOException(failure));
+        return "this node " + e.getMessage() + "; " + e.hint();
     }
 
     private static Stream<Listener> added(@Nullable Site old, Site next) {

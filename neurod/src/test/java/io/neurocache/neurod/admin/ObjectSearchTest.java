@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Set;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
 import io.neurocache.neurod.admin.ObjectSearch.Page;
@@ -45,6 +48,28 @@ class ObjectSearchTest {
         assertEquals(List.of("c[1, 2]", "d[1]"), copies(second));
         assertFalse(second.more());
         assertEquals(List.of(), second.missingNodes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "z"})
+    void neitherTheOrderNorTheCutDependsOnASecret(String secret) throws InterruptedException {
+        String victim = "/p?token=" + secret;
+        var nodes = new TreeMap<>(Map.of(1, node(1, "/p?token=m&x", victim, "/p?token=m&y")));
+        Listing listing = ObjectSearch.hidingSecrets(2).run(nodes, Duration.ofMinutes(5));
+        assertEquals(List.of(victim + "[1]", "/p?token=m&x[1]"), copies(listing));
+    }
+
+    @Test
+    void keysThatDifferOnlyInTheirSecretsAreCountedSeparately() throws InterruptedException {
+        var nodes = new TreeMap<>(Map.of(1, node(1, "/?pin=1", "/?pin=2"), 2, node(2, "/?pin=1")));
+        Listing listing = ObjectSearch.hidingSecrets(9).run(nodes, Duration.ofMinutes(5));
+        assertEquals(Set.of("/?pin=1[1, 2]", "/?pin=2[1]"), Set.copyOf(copies(listing)));
+    }
+
+    @Test
+    void dropsWhatAPeerSendsBecauseItIgnoresTheSearch() throws Exception {
+        Source peer = node(2, "lamp", "chair").only(NameSearch.of("lamp")::matches);
+        assertEquals(List.of("lamp[2]"), copies(search("", 9, Map.of(2, peer))));
     }
 
     @Test

@@ -158,6 +158,7 @@ class AccessIT {
         "GET, /admin/purge?key=a, read",
         "GET, /admin/purge?prefix=a, read",
         "GET, /admin/purge?prefix=a%3Ftoken%3Db, purge",
+        "GET, /admin/purge?prefix=a/ftp://user:p, purge",
         "GET, /admin/top?prefix=a%3Bsid%3Db, purge",
         "GET, /admin/config, admin",
         "GET, /admin/config/history, read",
@@ -243,6 +244,10 @@ class AccessIT {
         node.upload("/cache/guessed?token=m", new byte[1], 201);
         byte[] count = node.get("/admin/purge?prefix=guessed&after=z&timeout=60000").body();
         assertEquals(1, AdminJson.read(new String(count, UTF_8), PurgeCount.class).objects());
+
+        node.upload("/cache/guessed?token=a&x", new byte[2], 201);
+        byte[] first = node.get("/admin/purge?prefix=guessed&limit=1&timeout=60000").body();
+        assertEquals(1, AdminJson.read(new String(first, UTF_8), PurgeCount.class).bytes());
     }
 
     @Test

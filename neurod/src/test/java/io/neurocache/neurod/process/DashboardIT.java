@@ -105,7 +105,7 @@ class DashboardIT {
         assertTrue(font.find(), "the styles name a font");
         assertEquals("font/woff2", field(send(request(node, font.group(1))), "content-type"));
         // A client-side route returns the page, a missing file does not.
-        assertEquals(text(page), text(send(request(node, "/ui/cache/key/a%2Fb"))));
+        assertEquals(text(page), text(send(request(node, "/ui/cache/object?url=%2Fcache%2Fa"))));
         assertEquals(404, send(request(node, "/ui/assets/none.js")).statusCode());
         assertEquals(400, send(request(node, "/ui/..%2f..%2fetc/passwd")).statusCode());
     }

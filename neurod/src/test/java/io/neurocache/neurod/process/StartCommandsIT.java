@@ -157,6 +157,19 @@ class StartCommandsIT {
 
     @Test
     @Tag("long")
+    void aSiteIsAddedOnItsOwnListener() throws Exception {
+        String listen = "--listen=http://127.0.0.1:0";
+        run(
+                LOCAL,
+                node -> {
+                    node.neuroctl(data, 0, "site", "add", "b.example", "localhost:1", listen);
+                    assertThat(node.neuroctl(data, 0, "config", "view"))
+                            .containsPattern("(?s)b\\.example.*listen:.*http: \"127\\.0\\.0\\.1:0\"");
+                });
+    }
+
+    @Test
+    @Tag("long")
     void aPortThatIsTakenEndsTheStartAndLosesNoSetting() throws Exception {
         run(LOCAL, set("preset=generic"));
 

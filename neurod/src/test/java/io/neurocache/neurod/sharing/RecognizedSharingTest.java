@@ -2,6 +2,8 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Purpose;
@@ -127,7 +129,7 @@ class RecognizedSharingTest {
     private void purgeDefaultSite() {
         edge.cluster()
                 .purge(
-                        new Purge(Purge.Target.TAGS, List.of(Route.DEFAULT_SITE_TAG), false),
+                        new Purge(Purge.Target.TAGS, List.of(SiteTags.ofWildcard(HostMap.ANY)), false),
                         _ -> {});
         edge.settle();
     }

@@ -25,7 +25,7 @@ public record SiteGrant(String host, Scope scope) implements SiteLimit {
         return site == null || site.hosts().contains(HostMap.ANY) ? null : site;
     }
 
-    /** Returns the sentence that rejects a request for something other than the token's site. */
+    @Override
     public String refusal(Routes routes) {
         return siteIn(routes) != null
                 ? "This token is valid only for the site " + host + "."

@@ -15,6 +15,9 @@ public interface SiteLimit {
     /** Returns the site, or null if the routes do not have it. */
     @Nullable Site siteIn(Routes routes);
 
+    /** Returns the sentence that rejects a request for something outside the site. */
+    String refusal(Routes routes);
+
     /** Returns whether the site serves a host, which may have a port. */
     default boolean coversHost(Routes routes, String authority) {
         Site own = siteIn(routes);

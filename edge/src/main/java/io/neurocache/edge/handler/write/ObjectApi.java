@@ -1,5 +1,6 @@
 package io.neurocache.edge.handler.write;
 
+import io.neurocache.edge.handler.access.ChosenSite;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;

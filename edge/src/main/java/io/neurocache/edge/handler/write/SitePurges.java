@@ -63,7 +63,7 @@ record SitePurges(SiteLimit limit, Routes routes) {
      */
     private String nameOfHost(String host) {
         if (host.equals(HostMap.ANY)) {
-            return Route.DEFAULT_SITE_TAG;
+            return SiteTags.ofWildcard(host);
         }
         boolean isShared =
                 host.startsWith("*")
@@ -71,7 +71,7 @@ record SitePurges(SiteLimit limit, Routes routes) {
                                 .filter(each -> each.endsWith(host.substring(1)))
                                 .filter(each -> HostMap.covers(List.of(host), each))
                                 .anyMatch(each -> !permits(each));
-        return isShared ? Route.wildcardTag(host) : SiteTags.ofHost(HostMap.normalized(host));
+        return isShared ? SiteTags.ofWildcard(host) : SiteTags.ofHost(HostMap.normalized(host));
     }
 
     private static List<String> onHosts(List<String> hosts, PurgeBody tags) {
@@ -111,21 +111,16 @@ record SitePurges(SiteLimit limit, Routes routes) {
     }
 
     PurgeRefusedException refusal() {
-        if (limit instanceof SiteGrant grant) {
+        String reason = limit.refusal(routes);
+        if (limit instanceof SiteGrant) {
             return new PurgeRefusedException(
-                    403,
-                    grant.refusal(routes),
-                    "Use a token that is valid for what you want to purge.");
+                    403, reason, "Use a token that is valid for what you want to purge.");
         }
-        String site = PurgeBody.printable(HostMap.inWords(limit.host()));
-        return limit.siteIn(routes) == null
-                ? new PurgeRefusedException(
-                        400,
-                        "No site lists the host " + PurgeBody.printable(limit.host()) + ".",
-                        "Name the site as neuroctl site list shows it.")
-                : new PurgeRefusedException(
-                        400,
-                        "This purge is limited to " + site + ".",
-                        "Enter a URL of that site, or a path that starts with a slash.");
+        return new PurgeRefusedException(
+                400,
+                reason,
+                limit.siteIn(routes) == null
+                        ? "Use a host name from \"neuroctl site list\"."
+                        : "Enter a URL of that site, or a path that starts with a slash.");
     }
 }

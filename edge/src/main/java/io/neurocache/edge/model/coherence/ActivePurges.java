@@ -1,5 +1,7 @@
 package io.neurocache.edge.model.coherence;
 
+import static io.neurocache.edge.model.coherence.PurgedName.ANY_HOST;
+
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -9,7 +11,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -34,11 +35,8 @@ public final class ActivePurges {
     private static final int RECENT_TAGS = 1024;
     private static final int MEMOS = 4096;
 
-    /** Stands in for the hash of a host when tags are looked up regardless of their host. */
-    private static final long ANY_HOST = 0;
-
     private final int maxNames;
-    private final Map<Long, Epoch> names = new ConcurrentHashMap<>();
+    private final Map<PurgedName, Epoch> names = new ConcurrentHashMap<>();
 
     /**
      * The lengths of all purged prefixes. The set is copied on write so that lookups need no lock.
@@ -51,7 +49,7 @@ public final class ActivePurges {
      * A ring buffer of the most recently purged tag hashes. Each entry is written before {@link
      * #purgedTags} is incremented.
      */
-    private final AtomicLongArray recentTags = new AtomicLongArray(RECENT_TAGS);
+    private final AtomicReferenceArray<PurgedName> recentTags = new AtomicReferenceArray<>(RECENT_TAGS);
 
     private volatile long purgedTags;
     private final AtomicReferenceArray<Memo> memos = new AtomicReferenceArray<>(MEMOS);
@@ -122,7 +120,7 @@ public final class ActivePurges {
      * A cached lookup result for a large set of tags, which is identified by its digest and its
      * host. The result reflects the first {@code purgedTags} tags that were purged.
      */
-    private record Memo(long digest, long purgedTags, Epoch epoch) {}
+    private record Memo(long host, long digest, long purgedTags, Epoch epoch) {}
 
     /**
      * The effect that the active purges have on an object. The constants are in order of increasing
@@ -180,7 +178,7 @@ public final class ActivePurges {
         }
         Epoch epoch = ofKey(asOfIndex, key);
         for (long tag : tags) {
-            epoch = epoch.or(named(tag));
+            epoch = epoch.or(named(ANY_HOST, tag));
         }
         if (mayMatchSiteTags(asOfIndex, key)) {
             byte[] encoded = TagHashes.encode(Arrays.stream(tags).sorted().toArray());
@@ -239,17 +237,17 @@ public final class ActivePurges {
     }
 
     private Epoch onHost(long host, MemorySegment tags) {
-        return named(host).or(ofTags(tags, host));
+        return named(ANY_HOST, host).or(ofTags(tags, host));
     }
 
     private Epoch ofKey(long asOfIndex, String key) {
         Epoch epoch = everything;
         if (asOfIndex < lastOfKey) {
-            epoch = epoch.or(named(hashOfKey(CacheKey.unconditional(key))));
+            epoch = epoch.or(named(nameOfKey(CacheKey.unconditional(key))));
         }
         String urlTag = asOfIndex < lastOfTag ? LongUrls.tagOf(CacheKey.unconditional(key)) : null;
         if (urlTag != null) {
-            epoch = epoch.or(named(NameHashes.tag(urlTag)));
+            epoch = epoch.or(named(ANY_HOST, NameHashes.tag(urlTag)));
         }
         if (asOfIndex < lastOfPrefix) {
             BitSet lengths = prefixLengths;
@@ -257,18 +255,27 @@ public final class ActivePurges {
             String decoded = DecodedUrls.ofKey(key);
             int end = Math.min(decoded.length(), start + lengths.length() - 1);
             long state = NameHashes.beginPrefix(key);
+            long host = hostOf(decoded);
+            int hostEnd = SiteTags.hostEnd(decoded);
             for (int i = start; i < end; i++) {
                 state = NameHashes.next(state, decoded.charAt(i));
                 if (lengths.get(i + 1 - start)) {
-                    epoch = epoch.or(named(Hashes.mix(state)));
+                    epoch = epoch.or(named(i < hostEnd ? ANY_HOST : host, Hashes.mix(state)));
                 }
             }
         }
         return epoch;
     }
 
-    private static long hashOfKey(String key) {
-        return NameHashes.key(DecodedUrls.ofKey(key));
+    private static PurgedName nameOfKey(String key) {
+        String decoded = DecodedUrls.ofKey(key);
+        return new PurgedName(hostOf(decoded), NameHashes.key(decoded));
+    }
+
+    /** Returns the hash of the host in a key or prefix, unless the text ends within the host. */
+    private static long hostOf(String name) {
+        boolean hasHost = CacheKey.isPage(name) && SiteTags.hostEnd(name) < name.length();
+        return hasHost ? SiteTags.hashOfHost(name) : ANY_HOST;
     }
 
     private Epoch ofTags(MemorySegment tags, long host) {
@@ -278,7 +285,7 @@ public final class ActivePurges {
     private Epoch ofEach(MemorySegment tags, int first, long host) {
         Epoch epoch = Epoch.NONE;
         for (int i = first; i < TagHashes.words(tags); i++) {
-            epoch = epoch.or(named(TagHashes.word(tags, i) ^ host));
+            epoch = epoch.or(named(host, TagHashes.word(tags, i)));
         }
         return epoch;
     }
@@ -288,24 +295,24 @@ public final class ActivePurges {
      * only the tags purged since then are checked.
      */
     private Epoch ofManyTags(MemorySegment tags, long host) {
-        long digest = TagHashes.word(tags, 0) ^ host;
-        int slot = Math.floorMod(digest, MEMOS);
+        long digest = TagHashes.word(tags, 0);
+        int slot = Math.floorMod(digest ^ host, MEMOS);
         long count = purgedTags;
         Memo memo = memos.get(slot);
-        boolean isKnown = memo != null && memo.digest() == digest;
+        boolean isKnown = memo != null && memo.host() == host && memo.digest() == digest;
         if (isKnown && memo.purgedTags() >= count) {
             return memo.epoch();
         }
         Epoch epoch = isKnown ? updated(memo, count, tags, host) : ofEach(tags, 1, host);
-        memos.set(slot, new Memo(digest, count, epoch));
+        memos.set(slot, new Memo(host, digest, count, epoch));
         return epoch;
     }
 
     private Epoch updated(Memo memo, long count, MemorySegment tags, long host) {
         Epoch epoch = memo.epoch();
         for (long i = memo.purgedTags(); i < count && isRecent(memo); i++) {
-            long tag = recentTags.get((int) (i % RECENT_TAGS));
-            if (TagHashes.contains(tags, tag ^ host)) {
+            PurgedName tag = recentTags.get((int) (i % RECENT_TAGS));
+            if (tag.host() == host && TagHashes.contains(tags, tag.hash())) {
                 epoch = epoch.or(named(tag));
             }
         }
@@ -317,7 +324,11 @@ public final class ActivePurges {
         return purgedTags - memo.purgedTags() < RECENT_TAGS;
     }
 
-    private Epoch named(long name) {
+    private Epoch named(long host, long hash) {
+        return named(new PurgedName(host, hash));
+    }
+
+    private Epoch named(PurgedName name) {
         return names.getOrDefault(name, Epoch.NONE);
     }
 
@@ -344,7 +355,7 @@ public final class ActivePurges {
                         .filter(key ->
                                 !purge.mode().reachesKeysAtOnce()
                                         || DecodedUrls.hasOtherEncodings(key))
-                        .forEach(key -> add(hashOfKey(key), epoch));
+                        .forEach(key -> add(nameOfKey(key), epoch));
                 lastOfKey = index;
             }
             case TAGS -> {
@@ -366,7 +377,7 @@ public final class ActivePurges {
         }
     }
 
-    private void addTag(long tag, Epoch epoch) {
+    private void addTag(PurgedName tag, Epoch epoch) {
         add(tag, epoch);
         long count = purgedTags;
         recentTags.set((int) (count % RECENT_TAGS), tag);
@@ -374,7 +385,7 @@ public final class ActivePurges {
     }
 
     private void addPrefix(String prefix, Epoch epoch) {
-        add(NameHashes.prefix(prefix), epoch);
+        add(new PurgedName(hostOf(prefix), NameHashes.prefix(prefix)), epoch);
         if (!prefixLengths.get(prefix.length())) {
             BitSet lengths = (BitSet) prefixLengths.clone();
             lengths.set(prefix.length());
@@ -382,7 +393,7 @@ public final class ActivePurges {
         }
     }
 
-    private void add(long name, Epoch epoch) {
+    private void add(PurgedName name, Epoch epoch) {
         Epoch old = named(name);
         names.put(name, old.or(epoch));
         sinceBegun += old.latest() <= begunIndex ? 1 : 0;

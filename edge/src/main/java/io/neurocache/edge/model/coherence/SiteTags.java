@@ -1,5 +1,7 @@
 package io.neurocache.edge.model.coherence;
 
+import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.rules.CacheKey;
 
@@ -12,16 +14,15 @@ import io.neurocache.edge.http.rules.CacheKey;
  * neurocache-site:default}. Each of these names may be followed by a comma and a tag, which selects
  * the pages that have both.
  *
- * <p>The hash of such a pair is the XOR of the two hashes. A lookup can therefore derive it from
- * the stored hashes, and a page needs no additional space. Nodes understand these names from
- * cluster version 2.
+ * <p>Such a pair is kept as its two hashes, so a page needs no additional space. Nodes understand
+ * these names from cluster version 2.
  */
 public final class SiteTags {
     private static final String HOST = "neurocache-host:";
     private static final String SITE = "neurocache-site:";
 
     /** The tag of the default site's pages, which have no host in common. */
-    public static final String DEFAULT_SITE = SITE + "default";
+    private static final String DEFAULT_SITE = SITE + "default";
 
     static final long DEFAULT_SITE_HASH = NameHashes.tag(DEFAULT_SITE);
 
@@ -36,6 +37,22 @@ public final class SiteTags {
         return HOST + host;
     }
 
+    /** Returns the tag with which a site stores the pages of {@code *.DOMAIN} or {@code *}. */
+    public static String ofWildcard(String host) {
+        String tag = host.equals(HostMap.ANY) ? DEFAULT_SITE : SITE + host;
+        return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
+    }
+
+    /** Describes what a purged name selects. The name may also be an ordinary tag. */
+    public static String inWords(String name) {
+        if (!isOne(name)) {
+            return "tag " + name;
+        }
+        String[] parts = name.split(",", 2);
+        String host = parts[0].equals(DEFAULT_SITE) ? HostMap.ANY : parts[0].split(":", 2)[1];
+        return (parts.length == 1 ? "everything" : "tag " + parts[1]) + " on " + HostMap.inWords(host);
+    }
+
     /** Returns the name for the pages that have a tag, among those that another name selects. */
     public static String withTag(String name, String tag) {
         return name + "," + tag;
@@ -46,18 +63,16 @@ public final class SiteTags {
         return name.startsWith(HOST) || name.startsWith(SITE);
     }
 
-    /** Returns whether a purged name would match nothing on a node of cluster version 1. */
+    /** Returns whether a name is a host tag or a pair of a site and a tag, which nodes before cluster version 2 cannot match. */
     public static boolean isDerived(String name) {
         return name.startsWith(HOST) || (name.startsWith(SITE) && name.contains(","));
     }
 
-    /** Returns the hash of a purged name, which may also be an ordinary tag. */
-    static long hash(String name) {
+    /** Returns the hashes of a purged name, which may also be an ordinary tag. */
+    static PurgedName hash(String name) {
         int comma = isOne(name) ? name.indexOf(',') : -1;
-        return comma < 0
-                ? NameHashes.tag(name)
-                : NameHashes.tag(name.substring(0, comma))
-                        ^ NameHashes.tag(name.substring(comma + 1));
+        long host = comma < 0 ? PurgedName.ANY_HOST : NameHashes.tag(name.substring(0, comma));
+        return new PurgedName(host, NameHashes.tag(name.substring(comma + 1)));
     }
 
     /** Returns the hash of the name for a page's host, without allocating. */
@@ -85,7 +100,7 @@ public final class SiteTags {
         return CacheKey.schemeLength(page) + CacheKey.ALL_PAGES.length();
     }
 
-    private static int hostEnd(String page) {
+    static int hostEnd(String page) {
         int end = hostStart(page);
         String delimiters = page.startsWith("[", end) ? "]" : ":/?#";
         while (end < page.length() && delimiters.indexOf(page.charAt(end)) < 0) {

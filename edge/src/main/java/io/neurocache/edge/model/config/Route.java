@@ -37,12 +37,6 @@ import org.jspecify.annotations.Nullable;
  * requests that match the same rules.
  */
 public final class Route {
-    /**
-     * The implicit tag of the default site's pages. That site accepts any host name, so it cannot
-     * be purged by prefix.
-     */
-    public static final String DEFAULT_SITE_TAG = SiteTags.DEFAULT_SITE;
-
     /** An estimate from Last-Modified would leave a site uncached just after each deployment. */
     private static final Duration BUCKET_TTL = Duration.ofMinutes(10);
 
@@ -196,7 +190,7 @@ public final class Route {
         wildcardTags =
                 hosts.stream()
                         .filter(each -> each.startsWith("*"))
-                        .map(Route::wildcardTag)
+                        .map(SiteTags::ofWildcard)
                         .toList();
     }
 
@@ -533,12 +527,6 @@ public final class Route {
     /** Returns the implicit tags of the site's wildcard hosts, which cannot be purged by prefix. */
     public List<String> wildcardTags() {
         return wildcardTags;
-    }
-
-    /** Returns the implicit tag of the responses of a site that has the given wildcard host. */
-    public static String wildcardTag(String host) {
-        String tag = host.equals(HostMap.ANY) ? DEFAULT_SITE_TAG : "neurocache-site:" + host;
-        return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
     }
 
     /** Returns the index of this route's traffic counters. */

@@ -55,11 +55,33 @@ final class SiteTagsTest {
 
     @Test
     void aWildcardSitesTagSkipsAHostThatHasItsOwnSite() {
-        String site = Route.wildcardTag("*.a.test");
+        String site = SiteTags.ofWildcard("*.a.test");
         purge(SiteTags.withTag(site, "t"));
         assertThat(isPurged("https://b.a.test/", "t", site)).isTrue();
         assertThat(isPurged("https://b.a.test/", "u", site)).isFalse();
         assertThat(isPurged("https://own.a.test/", "t")).isFalse();
+    }
+
+    @Test
+    void aSitesOwnNameAsItsTagReachesNoOtherSite() {
+        String own = SiteTags.ofHost("a.test");
+        purge(SiteTags.withTag(own, own));
+        assertThat(isPurged("https://b.test/", SiteTags.ofWildcard("*"))).isFalse();
+        assertThat(isPurged("https://x.b.test/", SiteTags.ofWildcard("*.b.test"))).isFalse();
+    }
+
+    @Test
+    void anotherSitesNameAsTheTagReachesNothingThere() {
+        purge(SiteTags.withTag(SiteTags.ofHost("a.test"), SiteTags.ofHost("b.test")));
+        assertThat(isPurged("https://b.test/", SiteTags.ofHost("a.test"))).isFalse();
+    }
+
+    @Test
+    void aPrefixWithTheHashOfAnotherHostReachesNothingThere() {
+        String forged = "//a.test/0\u0711\u0906\u1b1e\u0e02\u050d\u0f1a";
+        assertThat(NameHashes.prefix(DecodedUrls.ofPrefix(forged))).isEqualTo(NameHashes.prefix("//b.test/"));
+        table.apply(1, new Purge(Purge.Target.PREFIX, List.of(forged), false), 0);
+        assertThat(isPurged("https://b.test/")).isFalse();
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.events;
 
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.model.coherence.LongUrls;
@@ -28,17 +29,13 @@ final class ArchiveWriter {
      */
     static final int PURGES_PER_MINUTE = 20;
 
-    /** The time within which the purges of one request are applied. */
+    /** Identical prefix purges within this time are assumed to come from one request. */
     private static final long REQUEST_MILLIS = 2_000;
 
     private static final int MAX_NAMES = 4;
 
     /** Matches the host and optional port at the start of a scheme-relative URL. */
     private static final Pattern HOST = Pattern.compile("^//([^/]*?)(:\\d+)?(?=/|$)");
-
-    /** Matches a tag that limits a purge to a site, optionally followed by the site's own tag. */
-    private static final Pattern OF_SITE =
-            Pattern.compile("neurocache-(?:host|site):([^,]+)(?:,(.+))?");
 
     private final EventArchive archive;
     private final int self;
@@ -152,7 +149,7 @@ final class ArchiveWriter {
         List<String> all =
                 purge.names().stream()
                         .map(name -> HOST.matcher(name).replaceFirst("$1"))
-                        .map(name -> purge.target() == Purge.Target.TAGS ? tagInWords(name) : name)
+                        .map(name -> purge.target() == Purge.Target.TAGS ? SiteTags.inWords(name) : name)
                         .distinct()
                         .toList();
         int left = all.size() - MAX_NAMES;
@@ -164,14 +161,5 @@ final class ArchiveWriter {
             case PREFIX -> names + "**";
             case ALL -> "everything";
         };
-    }
-
-    private static String tagInWords(String tag) {
-        Matcher ofSite = OF_SITE.matcher(tag);
-        if (!ofSite.matches()) {
-            return "tag " + tag;
-        }
-        String site = ofSite.group(1).equals("default") ? "the default site" : ofSite.group(1);
-        return (ofSite.group(2) == null ? "everything" : "tag " + ofSite.group(2)) + " on " + site;
     }
 }

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.presets.recognition;
 
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
@@ -220,7 +221,7 @@ public final class Applications implements AutoCloseable {
      */
     private void purge(Site site) throws IOException, InterruptedException {
         if (site.hosts().contains(HostMap.ANY)) {
-            store.purge(EdgeRequest.Purge.Target.TAGS, Route.DEFAULT_SITE_TAG);
+            store.purge(EdgeRequest.Purge.Target.TAGS, SiteTags.ofWildcard(HostMap.ANY));
             return;
         }
         for (String host : site.namedHosts()) {

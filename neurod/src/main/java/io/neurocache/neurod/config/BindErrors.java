@@ -1,9 +1,7 @@
-package io.neurocache.neurod;
+package io.neurocache.neurod.config;
 
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.server.ListenException;
-import io.neurocache.neurod.config.PortCheck;
-import io.neurocache.neurod.config.StartException;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Objects;
@@ -11,13 +9,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Turns a failure to bind a port into an error message and a hint for the operator. */
-final class BindErrors {
+public final class BindErrors {
     private static final int MAX_CAUSES = 8;
+
+    /** How to let an ordinary user listen on ports 80 and 443. */
+    private static final String LOW_PORTS =
+            "ports below 1024 require AmbientCapabilities=CAP_NET_BIND_SERVICE in the systemd unit,"
+                    + " or sysctl net.ipv4.ip_unprivileged_port_start=80";
 
     private BindErrors() {}
 
     /** Explains why the node's own address, which {@code flag} configures, cannot be bound. */
-    static StartException of(HostPort configured, String flag, IOException e) {
+    public static StartException of(HostPort configured, String flag, IOException e) {
         return explain(
                         configured.toString(),
                         configured.port(),
@@ -32,19 +35,26 @@ final class BindErrors {
     }
 
     /** Explains why a site's listener cannot be opened when the node starts. */
-    static StartException ofSite(ListenException e) {
+    public static StartException ofSite(ListenException e) {
         return ofSite(e, "to use other ports, set --listen, or \"listen\" in origins.yaml");
     }
 
-    /** Explains why a site's listener cannot be opened, and how to choose an {@code other} one. */
-    static StartException ofSite(ListenException e, String other) {
+    /**
+     * Explains why a site's listener cannot be opened.
+     *
+     * @param other the advice on choosing another port
+     */
+    public static StartException ofSite(ListenException e, String other) {
         int port = e.address().getPort();
         String where =
                 HostPort.format(e.address().getHostString(), port) + (e.isUdp() ? " (UDP)" : "");
-        String reason = e.getCause() == null ? "" : ": " + e.getCause().getMessage();
+        return ofSite(where, port, other, e);
+    }
+
+    static StartException ofSite(String where, int port, String other, IOException e) {
+        String reason = Objects.requireNonNullElse(e.getCause(), e).getMessage();
         return explain(where, port, other, e)
-                .orElseGet(
-                        () -> new StartException("cannot listen on " + where + reason, other, e));
+                .orElseGet(() -> new StartException("cannot listen on " + where + ": " + reason, other, e));
     }
 
     private static Optional<StartException> explain(
@@ -65,7 +75,7 @@ final class BindErrors {
         if (detail.contains("permission denied")) {
             return Optional.of(
                     new StartException(
-                            where + "permission denied", PortCheck.LOW_PORTS + "; " + other, e));
+                            where + "permission denied", LOW_PORTS + "; " + other, e));
         }
         if (detail.contains("cannot assign") || detail.contains("unresolved")) {
             return Optional.of(
