@@ -120,6 +120,10 @@ test("Explain beside a path or an obstacle finds its query and its full length",
     await node.visit("/find?q=tea", { times: 6 });
     await node.visit(long, { times: 3 });
     await node.awaitReportedHit();
+    const headers = { authorization: `Bearer ${await node.createToken("read")}` };
+    const forReaders = await (await fetch(`${node.url}/admin/traffic`, { headers })).text();
+    expect(forReaders, "the query of a private page").not.toContain("q=tea");
+    expect(forReaders).toContain("/find?REDACTED");
     await page.goto("/ui/sites");
 
     for (const [screen, link, expected] of [

@@ -249,14 +249,23 @@ final class CatalogApi {
         Rank rank = (requests, size) -> (double) requests * (isByBytes ? size : 1);
         if (NameSearch.of(query.text("search")).equals(NameSearch.ALL)) {
             limiter(tops, exchange, 16)
-                    .start(exchange, () -> Responses.json(exchange, top(selection, rank, limit)));
+                    .start(exchange, () -> {
+                        Top listed = popular(selection, rank, limit);
+                        Responses.json(exchange, new Top(ranked(listed.objects(), rank, limit), listed.complete()));
+                    });
             return;
         }
         // The catalog lists only popular objects, so a search has to ask the nodes.
         Receiver receiver =
                 found -> {
                     boolean isAll = !found.more() && found.missingNodes().isEmpty();
-                    Responses.json(exchange, new Top(ranked(found.objects(), rank, limit), isAll));
+                    Map<String, CachedObject> all = new LinkedHashMap<>();
+                    if (found.more()) {
+                        // The most requested matches may be among those that were left out.
+                        popular(selection, rank, limit).objects().forEach(each -> all.put(each.key(), each));
+                    }
+                    found.objects().forEach(each -> all.put(each.key(), each));
+                    Responses.json(exchange, new Top(ranked(List.copyOf(all.values()), rank, limit), isAll));
                 };
         search(exchange, query, selection, null, MAX_TOP, receiver);
     }
@@ -266,7 +275,8 @@ final class CatalogApi {
         double of(long requests, long size);
     }
 
-    private Top top(Selection selection, Rank rank, int limit)
+    /** Returns the candidates for the highest ranks, with the secrets still in their keys. */
+    private Top popular(Selection selection, Rank rank, int limit)
             throws IOException, InterruptedException {
         Top listed = await(done -> findInCatalog(selection, rank, limit, done));
         Map<String, CachedObject> candidates = new LinkedHashMap<>();
@@ -276,7 +286,7 @@ final class CatalogApi {
             List<String> keys = List.copyOf(hits.mostHit(MAX_TOP, selection::matches).keySet());
             lookUp(keys).forEach(each -> candidates.put(each.key(), copy(each)));
         }
-        return new Top(ranked(List.copyOf(candidates.values()), rank, limit), listed.complete());
+        return new Top(List.copyOf(candidates.values()), listed.complete());
     }
 
     /** Returns the objects with the highest ranks, and hides the secrets in their keys. */

@@ -284,9 +284,14 @@ public final class OperatorHandler implements ExchangeHandler {
                             Scope.ADMIN,
                             _ -> configs.start(exchange, () -> clearCookies(exchange)));
             case "/admin/slab" -> json(exchange, _ -> slab());
-            case "/admin/traffic" -> searches.json(exchange, readSite(exchange), trafficApi::lists);
-            case "/admin/findings" ->
-                    searches.json(exchange, readSite(exchange), trafficApi::findings);
+            case "/admin/traffic" -> {
+                boolean isAdmin = isAdmin(exchange);
+                searches.json(exchange, readSite(exchange), query -> trafficApi.lists(query, isAdmin));
+            }
+            case "/admin/findings" -> {
+                boolean isAdmin = isAdmin(exchange);
+                searches.json(exchange, readSite(exchange), query -> trafficApi.findings(query, isAdmin));
+            }
             case "/admin/audit" -> searches.json(exchange, readSite(exchange), trafficApi::audit);
             case "/admin/checks" -> samples.json(exchange, read(exchange), _ -> Audits.of(edge));
             case "/admin/sample" ->
@@ -373,6 +378,10 @@ public final class OperatorHandler implements ExchangeHandler {
     private @Nullable SiteQueries onlySite(Exchange exchange) {
         SiteGrant grant = accessControl.siteGrant(Scope.READ, exchange.request());
         return grant == null ? null : new SiteQueries(grant, origins.routes());
+    }
+
+    private boolean isAdmin(Exchange exchange) {
+        return checkedScope(exchange) == Scope.ADMIN;
     }
 
     private Query readSecrets(Exchange exchange) throws RequestException {

@@ -94,13 +94,13 @@ record TrafficApi(
                     "status", TrafficApi::status,
                     "reason", SampledRequest::reason);
 
-    AdminReply.Traffic lists(Query query)
+    AdminReply.Traffic lists(Query query, boolean isAdmin)
             throws RequestException, IOException, InterruptedException {
         ToLongFunction<TopEntry> by = query.choice("by", MEASURES, "requests");
         int limit = query.count("limit", DEFAULT_LIMIT, MAX_LIMIT);
         String site = siteOf(query.text("site"));
         NodeReplies<Traffic> replies = collect(query, window(query), false);
-        Traffic traffic = Traffic.sum(replies.values());
+        Traffic traffic = sum(replies, isAdmin);
         SortedSet<Integer> missing = new TreeSet<>(replies.missingNodes());
         List<SiteTraffic> sites = sites(query, hostsBySite(site), traffic, missing);
         List<SampledRequest> all = new ArrayList<>(traffic.requests());
@@ -120,6 +120,11 @@ record TrafficApi(
                 SampledRequest.top(all, SampledRequest::agent, by, limit),
                 SampledRequest.top(all, TrafficApi::status, by, limit),
                 SampledRequest.top(misses, SampledRequest::reason, by, limit));
+    }
+
+    private static Traffic sum(NodeReplies<Traffic> replies, boolean isAdmin) {
+        Traffic all = Traffic.sum(replies.values());
+        return isAdmin ? all : all.withoutPersonalQueries();
     }
 
     private static Window window(Query query) throws RequestException {
@@ -254,10 +259,10 @@ record TrafficApi(
         return new ClusterCounts.OfNode(intervals.toList());
     }
 
-    AdminReply.Findings findings(Query query)
+    AdminReply.Findings findings(Query query, boolean isAdmin)
             throws RequestException, IOException, InterruptedException {
         NodeReplies<Traffic> replies = collect(query, Window.MINUTES, true);
-        var found = Findings.in(Traffic.sum(replies.values()), origins.get().routes(), causes());
+        var found = Findings.in(sum(replies, isAdmin), origins.get().routes(), causes());
         return new AdminReply.Findings(found, replies.missingNodes());
     }
 

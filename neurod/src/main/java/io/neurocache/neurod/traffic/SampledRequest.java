@@ -2,6 +2,9 @@ package io.neurocache.neurod.traffic;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.neurocache.edge.http.reasons.Reason;
+import java.util.EnumSet;
+import java.util.Set;
 import io.netty.util.NetUtil;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Credentials;
@@ -68,6 +71,18 @@ public record SampledRequest(
     static final int MAX_CHARS = 200;
 
     private static final String CUT = "...";
+
+    /** The reasons that show that a response may be meant for only one visitor. */
+    private static final Set<Reason> PERSONAL =
+            EnumSet.of(
+                    Reason.PRIVATE,
+                    Reason.NO_STORE,
+                    Reason.NOT_REUSABLE,
+                    Reason.NEEDS_PRESET,
+                    Reason.REQUEST_NO_STORE,
+                    Reason.SET_COOKIE,
+                    Reason.TOKEN,
+                    Reason.PERSONAL_PAGE);
 
     /**
      * Classifies requests by how they were served. Each kind is sampled separately, so that rare
@@ -197,6 +212,15 @@ public record SampledRequest(
         return query.isEmpty() ? url : url + "?" + query;
     }
 
+    /** Returns this request without its query, if that may concern only one visitor. */
+    SampledRequest withoutPersonalQuery() {
+        boolean isPersonal =
+                isPrivate
+                        || !(method.equals("GET") || method.equals("HEAD"))
+                        || PERSONAL.contains(obstacle.kind());
+        return isPersonal && !query.isEmpty() ? with(UrlText.HIDDEN, pageView, reason, weight) : this;
+    }
+
     boolean isTruncated() {
         return url.endsWith(CUT) || query.endsWith(CUT);
     }
@@ -208,7 +232,7 @@ public record SampledRequest(
     /** Returns this request, which is no longer a page view if its site's rules have changed. */
     SampledRequest under(Routes routes) {
         boolean isSame = pageView == PageView.NONE || revision == routes.revision(site);
-        return isSame ? this : with(PageView.OUTDATED, reason, weight);
+        return isSame ? this : with(query, PageView.OUTDATED, reason, weight);
     }
 
     SampledRequest withWeight(double next) {
@@ -216,16 +240,16 @@ public record SampledRequest(
     }
 
     SampledRequest with(String nextReason, double nextWeight) {
-        return with(pageView, nextReason, nextWeight);
+        return with(query, pageView, nextReason, nextWeight);
     }
 
-    private SampledRequest with(PageView nextView, String nextReason, double nextWeight) {
+    private SampledRequest with(String nextQuery, PageView nextView, String nextReason, double nextWeight) {
         return new SampledRequest(
                 site,
                 revision,
                 method,
                 url,
-                query,
+                nextQuery,
                 client,
                 agent,
                 nextView,

@@ -61,6 +61,12 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
         return new Traffic(seconds, mapSamples(each -> each.under(routes)), fills);
     }
 
+    /** Returns this traffic as a client without the admin scope may see it. */
+    public Traffic withoutPersonalQueries() {
+        UnaryOperator<SampledRequest> hide = SampledRequest::withoutPersonalQuery;
+        return new Traffic(seconds, mapSamples(hide), fills.stream().map(hide).toList());
+    }
+
     private List<Part> mapSamples(UnaryOperator<SampledRequest> change) {
         List<Part> changed = new ArrayList<>();
         for (Part part : parts) {

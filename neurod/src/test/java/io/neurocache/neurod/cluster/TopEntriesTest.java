@@ -3,6 +3,7 @@ package io.neurocache.neurod.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.stream.Stream;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.raft.ByteString;
@@ -46,6 +47,29 @@ class TopEntriesTest {
     void anyMatchExaminesAllHeldEntries(int hits, boolean isFound) {
         assertThat(TopEntries.anyMatch(catalog(101_000), entry -> entry.accessCount() == hits))
                 .isCompletedWithValue(isFound);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a", "z"})
+    void aTieIsNotDecidedByASecret(String secret) {
+        String victim = "/?token=" + secret;
+        List<CacheEntry> entries =
+                Stream.of(victim, "/?token=m&x")
+                        .sorted()
+                        .map(ByteString::utf8)
+                        .map(key -> new CacheEntry(key, OBJECT, 1, 1, 0, 0, List.of(1), false))
+                        .toList();
+        var catalog =
+                new FakeClusterAccess() {
+                    @Override
+                    public void listCacheEntries(
+                            ByteString after, int limit, Consumer<List<CacheEntry>> callback) {
+                        callback.accept(entries);
+                    }
+                };
+        List<CacheEntry> result = new ArrayList<>();
+        new TopEntries(catalog, 1, CacheEntry::accessCount).find((best, _) -> result.addAll(best));
+        assertThat(result).extracting(entry -> entry.key().text()).containsExactly(victim);
     }
 
     @ParameterizedTest
