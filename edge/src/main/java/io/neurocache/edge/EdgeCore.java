@@ -1,6 +1,5 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.model.coherence.SiteTags;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
@@ -53,6 +52,7 @@ import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
@@ -470,7 +470,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 Purge purge =
                         host.startsWith("*")
                                 ? new Purge(
-                                        Purge.Target.TAGS, List.of(SiteTags.ofWildcard(host)), false)
+                                        Purge.Target.TAGS,
+                                        List.of(SiteTags.ofWildcard(host)),
+                                        false)
                                 : new Purge(
                                         Purge.Target.PREFIX,
                                         List.of("//" + HostMap.normalized(host) + "/"),

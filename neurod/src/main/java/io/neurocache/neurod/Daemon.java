@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;
@@ -13,6 +12,7 @@ import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.advice.ObservationPrinter;
 import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.cluster.UnreportedHits;
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Options;

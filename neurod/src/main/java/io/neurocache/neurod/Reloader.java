@@ -2,7 +2,6 @@ package io.neurocache.neurod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.model.config.Listener;
@@ -12,6 +11,7 @@ import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Nodes;

@@ -1,9 +1,9 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.admin.Unavailability;
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.PortCheck;
 import io.neurocache.neurod.config.StartException;

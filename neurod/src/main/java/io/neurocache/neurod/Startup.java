@@ -1,6 +1,5 @@
 package io.neurocache.neurod;
 
-import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.base.Plural;
 import io.neurocache.base.Version;
 import io.neurocache.cluster.server.CacheListener;
@@ -28,6 +27,7 @@ import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.cluster.join.JoinApi;
 import io.neurocache.neurod.cluster.join.Joiner;
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.neurod.config.Settings;
 import io.neurocache.neurod.config.StartException;
 import io.neurocache.neurod.monitoring.accesslog.AccessLog;

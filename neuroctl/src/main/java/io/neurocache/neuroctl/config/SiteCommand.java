@@ -53,7 +53,9 @@ public sealed interface SiteCommand extends Action.OnEdge {
                 names = "--listen",
                 paramLabel = "URL",
                 split = ",",
-                description = "Listen on this URL instead of the default ports, such as http://127.0.0.1:8088.")
+                description =
+                        "Listen on this URL instead of the default ports, such as"
+                            + " http://127.0.0.1:8088.")
         List<String> listeners = new ArrayList<>();
 
         @Override

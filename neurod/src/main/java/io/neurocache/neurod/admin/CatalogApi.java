@@ -2,10 +2,6 @@ package io.neurocache.neurod.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.config.NameParser;
-import io.neurocache.edge.handler.access.SiteLimit;
-import io.neurocache.edge.handler.access.ChosenSite;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
@@ -17,8 +13,12 @@ import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.CacheInspector.StoredObject;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
+import io.neurocache.edge.handler.access.ChosenSite;
+import io.neurocache.edge.handler.access.SiteLimit;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.config.NameParser;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.admin.ObjectSearch.Page;
 import io.neurocache.neurod.cluster.TopEntries;
@@ -95,11 +95,12 @@ final class CatalogApi {
     private static final int MAX_BOUND_CHARS = 512;
 
     /**
-     * Matches prefixes that include URL parameters, a nested URL or a link's signature. Read-only clients may not search by such a
-     * prefix, because doing so would let them guess the secrets that {@link UrlText} hides, one
-     * character at a time.
+     * Matches prefixes that include URL parameters, a nested URL or a link's signature. Read-only
+     * clients may not search by such a prefix, because doing so would let them guess the secrets
+     * that {@link UrlText} hides, one character at a time.
      */
-    private static final Predicate<String> PARAMETERS = Pattern.compile("[?;].|/.*://.|/expires.*signature").asPredicate();
+    private static final Predicate<String> PARAMETERS =
+            Pattern.compile("[?;].|/.*://.|/expires.*signature").asPredicate();
 
     private final Edge edge;
     private final ClusterServer cluster;
@@ -160,12 +161,15 @@ final class CatalogApi {
                     && (beforeShown.isEmpty() || UrlText.of(key).compareTo(beforeShown) < 0);
         }
 
-        /** The names of the bounds with secrets include "key", so that the access log hides them. */
+        /**
+         * The names of the bounds with secrets include "key", so that the access log hides them.
+         */
         String parameters() {
-            return "&after_key=%s&before_key=%s&before_shown=%s".formatted(
-                    encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS))),
-                    before.length() > MAX_BOUND_CHARS ? "" : encode(before),
-                    beforeShown.length() > MAX_BOUND_CHARS ? "" : encode(beforeShown));
+            return "&after_key=%s&before_key=%s&before_shown=%s"
+                    .formatted(
+                            encode(after.substring(0, Math.min(after.length(), MAX_BOUND_CHARS))),
+                            before.length() > MAX_BOUND_CHARS ? "" : encode(before),
+                            beforeShown.length() > MAX_BOUND_CHARS ? "" : encode(beforeShown));
         }
     }
 
@@ -197,14 +201,20 @@ final class CatalogApi {
             Function<String, List<String>> parse = isKey ? this::keysOf : parser::storedPrefixes;
             List<String> names = List.of("");
             Predicate<String> filter = NameSearch.of(search)::matches;
-            SiteLimit site = query.text("site").isEmpty() ? null : new ChosenSite(query.text("site"));
+            SiteLimit site =
+                    query.text("site").isEmpty() ? null : new ChosenSite(query.text("site"));
             if (isKey || !name.isEmpty()) {
-                names = site == null ? parse.apply(name) : namesOn(site, parser.routes(), name, parse);
+                names =
+                        site == null
+                                ? parse.apply(name)
+                                : namesOn(site, parser.routes(), name, parse);
             }
             if (site != null) {
                 filter = filter.and(key -> site.covers(parser.routes(), key));
             }
-            if (!isKey && scopes.apply(exchange) == Scope.READ && names.stream().anyMatch(PARAMETERS)) {
+            if (!isKey
+                    && scopes.apply(exchange) == Scope.READ
+                    && names.stream().anyMatch(PARAMETERS)) {
                 throw new RequestException(
                         403,
                         "Searching by a prefix that includes URL parameters requires the purge"
@@ -214,7 +224,12 @@ final class CatalogApi {
                     isKey,
                     names,
                     filter,
-                    "%s=%s&search=%s&site=%s".formatted(parameter, encode(name), encode(search), encode(query.text("site"))));
+                    "%s=%s&search=%s&site=%s"
+                            .formatted(
+                                    parameter,
+                                    encode(name),
+                                    encode(search),
+                                    encode(query.text("site"))));
         } catch (IllegalArgumentException e) {
             throw new RequestException("Invalid name: " + e.getMessage() + ".");
         }
@@ -232,7 +247,8 @@ final class CatalogApi {
         List<String> names =
                 site.withHosts(routes, name).stream().map(parse).flatMap(List::stream).toList();
         // The prefix of all pages has no host.
-        if (!names.contains("https://") && names.stream().noneMatch(each -> site.covers(routes, each))) {
+        if (!names.contains("https://")
+                && names.stream().noneMatch(each -> site.covers(routes, each))) {
             throw new RequestException(site.refusal(routes));
         }
         return names;
@@ -249,10 +265,16 @@ final class CatalogApi {
         Rank rank = (requests, size) -> (double) requests * (isByBytes ? size : 1);
         if (NameSearch.of(query.text("search")).equals(NameSearch.ALL)) {
             limiter(tops, exchange, 16)
-                    .start(exchange, () -> {
-                        Top listed = popular(selection, rank, limit);
-                        Responses.json(exchange, new Top(ranked(listed.objects(), rank, limit), listed.complete()));
-                    });
+                    .start(
+                            exchange,
+                            () -> {
+                                Top listed = popular(selection, rank, limit);
+                                Responses.json(
+                                        exchange,
+                                        new Top(
+                                                ranked(listed.objects(), rank, limit),
+                                                listed.complete()));
+                            });
             return;
         }
         // The catalog lists only popular objects, so a search has to ask the nodes.
@@ -262,10 +284,14 @@ final class CatalogApi {
                     Map<String, CachedObject> all = new LinkedHashMap<>();
                     if (found.more()) {
                         // The most requested matches may be among those that were left out.
-                        popular(selection, rank, limit).objects().forEach(each -> all.put(each.key(), each));
+                        popular(selection, rank, limit)
+                                .objects()
+                                .forEach(each -> all.put(each.key(), each));
                     }
                     found.objects().forEach(each -> all.put(each.key(), each));
-                    Responses.json(exchange, new Top(ranked(List.copyOf(all.values()), rank, limit), isAll));
+                    Responses.json(
+                            exchange,
+                            new Top(ranked(List.copyOf(all.values()), rank, limit), isAll));
                 };
         search(exchange, query, selection, null, MAX_TOP, receiver);
     }
@@ -445,7 +471,8 @@ final class CatalogApi {
     /**
      * Searches all nodes.
      *
-     * @param after the key after which a listing in the order of the keys starts, or null for a result whose order must not reveal their secrets
+     * @param after the key after which a listing in the order of the keys starts, or null for a
+     *     result whose order must not reveal their secrets
      */
     private void search(
             Exchange exchange,
@@ -455,7 +482,8 @@ final class CatalogApi {
             int limit,
             Receiver receiver)
             throws RequestException {
-        var search = after == null ? ObjectSearch.hidingSecrets(limit) : new ObjectSearch(after, limit);
+        var search =
+                after == null ? ObjectSearch.hidingSecrets(limit) : new ObjectSearch(after, limit);
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
@@ -471,15 +499,19 @@ final class CatalogApi {
                 scopes.apply(exchange), _ -> new BlockingRequests("object-search", max));
     }
 
-    private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, @Nullable String after)
-            throws IOException, InterruptedException {
+    private SortedMap<Integer, ObjectSearch.Source> nodes(
+            Selection selection, @Nullable String after) throws IOException, InterruptedException {
         Function<String, Range> range =
                 before -> after == null ? new Range("", "", before) : new Range(after, before, "");
         SortedMap<Integer, ObjectSearch.Source> nodes = new TreeMap<>();
         for (Reply.Member member : relay.members()) {
-            nodes.put(member.id(), (from, before) -> pageOf(member, selection, range.apply(before), from));
+            nodes.put(
+                    member.id(),
+                    (from, before) -> pageOf(member, selection, range.apply(before), from));
         }
-        nodes.put(cluster.status().node(), (from, before) -> page(selection, range.apply(before), from));
+        nodes.put(
+                cluster.status().node(),
+                (from, before) -> page(selection, range.apply(before), from));
         // A peer of an older release ignores the parameters of the filter.
         nodes.replaceAll((_, source) -> source.only(selection.filter));
         return nodes;
@@ -496,7 +528,11 @@ final class CatalogApi {
         String exact = query.text("exact_key");
         Selection selection = exact.isEmpty() ? select(exchange, query) : exactly(exact);
         int from = query.count("from", 1, Integer.MAX_VALUE);
-        var range = new Range(query.text("after_key"), query.text("before_key"), query.text("before_shown"));
+        var range =
+                new Range(
+                        query.text("after_key"),
+                        query.text("before_key"),
+                        query.text("before_shown"));
         pages.start(exchange, () -> Responses.json(exchange, page(selection, range, from)));
     }
 
@@ -505,8 +541,7 @@ final class CatalogApi {
         if (selection.isKey) {
             return new Page(lookUp(selection.names).stream().map(this::copy).toList(), 0);
         }
-        Predicate<String> wanted =
-                key -> selection.matches(key) && range.contains(key);
+        Predicate<String> wanted = key -> selection.matches(key) && range.contains(key);
         List<CachedObject> found = new ArrayList<>();
         long endNanos = System.nanoTime() + PAGE_TIME.toNanos();
         int next = from;

@@ -313,7 +313,10 @@ record ConfigApi(
         return OriginLoops.between(active.get(), next, own);
     }
 
-    /** Returns an error for each site that would have no open port. Only a single node checks this, because a peer may be able to open the port. */
+    /**
+     * Returns an error for each site that would have no open port. Only a single node checks this,
+     * because a peer may be able to open the port.
+     */
     private List<String> portProblems(Origins next) {
         return members.members().size() <= 1
                 ? PortCheck.problems(active.get(), edge.openListeners(), next)

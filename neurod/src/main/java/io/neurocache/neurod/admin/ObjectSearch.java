@@ -1,21 +1,21 @@
 package io.neurocache.neurod.admin;
 
-import java.util.function.Predicate;
-import io.neurocache.edge.http.UrlText;
 import io.neurocache.base.Sha256;
-import java.util.function.UnaryOperator;
-import java.util.UUID;
-import java.util.Map;
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.neurod.common.http.NodeReplies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -39,16 +39,16 @@ final class ObjectSearch {
     private final UnaryOperator<String> position;
 
     /**
-     * The results so far, by position. This field, {@link #chars} and {@link #before} are guarded by
-     * {@code this}.
+     * The results so far, by position. This field, {@link #chars} and {@link #before} are guarded
+     * by {@code this}.
      */
     private final NavigableMap<String, CachedObject> found = new TreeMap<>();
 
     private int chars;
 
     /**
-     * The lowest position that has been dropped from the results, or an empty string if no key has been
-     * dropped.
+     * The lowest position that has been dropped from the results, or an empty string if no key has
+     * been dropped.
      */
     private String before = "";
 

@@ -286,11 +286,13 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/slab" -> json(exchange, _ -> slab());
             case "/admin/traffic" -> {
                 boolean isAdmin = isAdmin(exchange);
-                searches.json(exchange, readSite(exchange), query -> trafficApi.lists(query, isAdmin));
+                searches.json(
+                        exchange, readSite(exchange), query -> trafficApi.lists(query, isAdmin));
             }
             case "/admin/findings" -> {
                 boolean isAdmin = isAdmin(exchange);
-                searches.json(exchange, readSite(exchange), query -> trafficApi.findings(query, isAdmin));
+                searches.json(
+                        exchange, readSite(exchange), query -> trafficApi.findings(query, isAdmin));
             }
             case "/admin/audit" -> searches.json(exchange, readSite(exchange), trafficApi::audit);
             case "/admin/checks" -> samples.json(exchange, read(exchange), _ -> Audits.of(edge));

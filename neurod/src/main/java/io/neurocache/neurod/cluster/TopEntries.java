@@ -1,8 +1,8 @@
 package io.neurocache.neurod.cluster;
 
-import io.neurocache.edge.http.UrlText;
 import io.neurocache.cluster.protocol.CacheEntry;
 import io.neurocache.cluster.server.ClusterAccess;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.raft.ByteString;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +42,8 @@ public final class TopEntries {
                 Comparator.comparingDouble(rank)
                         .thenComparingLong(entry -> entry.object().expires())
                         .thenComparing(entry -> entry.object().hash())
-                        .thenComparing(entry -> UrlText.of(entry.key().text()), Comparator.reverseOrder());
+                        .thenComparing(
+                                entry -> UrlText.of(entry.key().text()), Comparator.reverseOrder());
         this.best = new PriorityQueue<>(order);
     }
 

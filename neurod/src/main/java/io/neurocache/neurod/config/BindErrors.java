@@ -54,7 +54,8 @@ public final class BindErrors {
     static StartException ofSite(String where, int port, String other, IOException e) {
         String reason = Objects.requireNonNullElse(e.getCause(), e).getMessage();
         return explain(where, port, other, e)
-                .orElseGet(() -> new StartException("cannot listen on " + where + ": " + reason, other, e));
+                .orElseGet(() ->
+                        new StartException("cannot listen on " + where + ": " + reason, other, e));
     }
 
     private static Optional<StartException> explain(
@@ -74,8 +75,7 @@ public final class BindErrors {
         }
         if (detail.contains("permission denied")) {
             return Optional.of(
-                    new StartException(
-                            where + "permission denied", LOW_PORTS + "; " + other, e));
+                    new StartException(where + "permission denied", LOW_PORTS + "; " + other, e));
         }
         if (detail.contains("cannot assign") || detail.contains("unresolved")) {
             return Optional.of(

@@ -1,6 +1,5 @@
 package io.neurocache.neurod.config;
 
-import java.util.stream.Collectors;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Site;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,13 +85,16 @@ public final class PortCheck {
                         byFailure
                                 .computeIfAbsent(ports.failure(listener), _ -> new ArrayList<>())
                                 .add(listener.address()));
-        return byFailure.entrySet().stream().map(each -> warning(each.getValue(), each.getKey())).toList();
+        return byFailure.entrySet().stream()
+                .map(each -> warning(each.getValue(), each.getKey()))
+                .toList();
     }
 
     private static String warning(List<HostPort> addresses, String failure) {
         String where = addresses.stream().map(String::valueOf).collect(Collectors.joining(" or "));
         StartException e =
-                BindErrors.ofSite(where, addresses.getFirst().port(), OTHER_PORT, new IOException(failure));
+                BindErrors.ofSite(
+                        where, addresses.getFirst().port(), OTHER_PORT, new IOException(failure));
         return "this node " + e.getMessage() + "; " + e.hint();
     }
 

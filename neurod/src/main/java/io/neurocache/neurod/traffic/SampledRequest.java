@@ -2,9 +2,6 @@ package io.neurocache.neurod.traffic;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import io.neurocache.edge.http.reasons.Reason;
-import java.util.EnumSet;
-import java.util.Set;
 import io.netty.util.NetUtil;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Credentials;
@@ -13,6 +10,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.reasons.MissReason;
+import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.rules.ImageRules;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -25,9 +23,11 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -218,7 +218,9 @@ public record SampledRequest(
                 isPrivate
                         || !(method.equals("GET") || method.equals("HEAD"))
                         || PERSONAL.contains(obstacle.kind());
-        return isPersonal && !query.isEmpty() ? with(UrlText.HIDDEN, pageView, reason, weight) : this;
+        return isPersonal && !query.isEmpty()
+                ? with(UrlText.HIDDEN, pageView, reason, weight)
+                : this;
     }
 
     boolean isTruncated() {
@@ -243,7 +245,8 @@ public record SampledRequest(
         return with(query, pageView, nextReason, nextWeight);
     }
 
-    private SampledRequest with(String nextQuery, PageView nextView, String nextReason, double nextWeight) {
+    private SampledRequest with(
+            String nextQuery, PageView nextView, String nextReason, double nextWeight) {
         return new SampledRequest(
                 site,
                 revision,

@@ -164,7 +164,8 @@ class StartCommandsIT {
                 node -> {
                     node.neuroctl(data, 0, "site", "add", "b.example", "localhost:1", listen);
                     assertThat(node.neuroctl(data, 0, "config", "view"))
-                            .containsPattern("(?s)b\\.example.*listen:.*http: \"127\\.0\\.0\\.1:0\"");
+                            .containsPattern(
+                                    "(?s)b\\.example.*listen:.*http: \"127\\.0\\.0\\.1:0\"");
                 });
     }
 

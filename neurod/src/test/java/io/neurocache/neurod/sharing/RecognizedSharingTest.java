@@ -3,9 +3,8 @@ package io.neurocache.neurod.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.http.address.HostMap;
-import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
@@ -129,7 +128,10 @@ class RecognizedSharingTest {
     private void purgeDefaultSite() {
         edge.cluster()
                 .purge(
-                        new Purge(Purge.Target.TAGS, List.of(SiteTags.ofWildcard(HostMap.ANY)), false),
+                        new Purge(
+                                Purge.Target.TAGS,
+                                List.of(SiteTags.ofWildcard(HostMap.ANY)),
+                                false),
                         _ -> {});
         edge.settle();
     }

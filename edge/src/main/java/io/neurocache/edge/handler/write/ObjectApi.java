@@ -1,9 +1,9 @@
 package io.neurocache.edge.handler.write;
 
-import io.neurocache.edge.handler.access.ChosenSite;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.handler.access.ChosenSite;
 import io.neurocache.edge.handler.access.SiteGrant;
 import io.neurocache.edge.handler.access.SocketOwners;
 import io.neurocache.edge.http.Fields;

@@ -7,7 +7,6 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.edge.model.coherence.SiteTags;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import java.util.List;

@@ -49,7 +49,8 @@ public final class ActivePurges {
      * A ring buffer of the most recently purged tag hashes. Each entry is written before {@link
      * #purgedTags} is incremented.
      */
-    private final AtomicReferenceArray<PurgedName> recentTags = new AtomicReferenceArray<>(RECENT_TAGS);
+    private final AtomicReferenceArray<PurgedName> recentTags =
+            new AtomicReferenceArray<>(RECENT_TAGS);
 
     private volatile long purgedTags;
     private final AtomicReferenceArray<Memo> memos = new AtomicReferenceArray<>(MEMOS);

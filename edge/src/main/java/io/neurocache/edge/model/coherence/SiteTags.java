@@ -1,9 +1,9 @@
 package io.neurocache.edge.model.coherence;
 
-import io.neurocache.edge.http.rules.CacheTag;
-import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.base.Hashes;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.CacheTag;
 
 /**
  * The names with which a purge by tag is limited to the pages of one host.
@@ -50,7 +50,9 @@ public final class SiteTags {
         }
         String[] parts = name.split(",", 2);
         String host = parts[0].equals(DEFAULT_SITE) ? HostMap.ANY : parts[0].split(":", 2)[1];
-        return (parts.length == 1 ? "everything" : "tag " + parts[1]) + " on " + HostMap.inWords(host);
+        return (parts.length == 1 ? "everything" : "tag " + parts[1])
+                + " on "
+                + HostMap.inWords(host);
     }
 
     /** Returns the name for the pages that have a tag, among those that another name selects. */
@@ -63,7 +65,10 @@ public final class SiteTags {
         return name.startsWith(HOST) || name.startsWith(SITE);
     }
 
-    /** Returns whether a name is a host tag or a pair of a site and a tag, which nodes before cluster version 2 cannot match. */
+    /**
+     * Returns whether a name is a host tag or a pair of a site and a tag, which nodes before
+     * cluster version 2 cannot match.
+     */
     public static boolean isDerived(String name) {
         return name.startsWith(HOST) || (name.startsWith(SITE) && name.contains(","));
     }

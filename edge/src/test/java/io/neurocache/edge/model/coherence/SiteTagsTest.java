@@ -3,7 +3,6 @@ package io.neurocache.edge.model.coherence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
-import io.neurocache.edge.model.config.Route;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -79,7 +78,8 @@ final class SiteTagsTest {
     @Test
     void aPrefixWithTheHashOfAnotherHostReachesNothingThere() {
         String forged = "//a.test/0\u0711\u0906\u1b1e\u0e02\u050d\u0f1a";
-        assertThat(NameHashes.prefix(DecodedUrls.ofPrefix(forged))).isEqualTo(NameHashes.prefix("//b.test/"));
+        assertThat(NameHashes.prefix(DecodedUrls.ofPrefix(forged)))
+                .isEqualTo(NameHashes.prefix("//b.test/"));
         table.apply(1, new Purge(Purge.Target.PREFIX, List.of(forged), false), 0);
         assertThat(isPurged("https://b.test/")).isFalse();
     }

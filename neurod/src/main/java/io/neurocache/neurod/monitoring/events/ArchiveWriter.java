@@ -1,10 +1,10 @@
 package io.neurocache.neurod.monitoring.events;
 
-import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.model.coherence.LongUrls;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive.Kind;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
@@ -12,7 +12,6 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -149,7 +148,8 @@ final class ArchiveWriter {
         List<String> all =
                 purge.names().stream()
                         .map(name -> HOST.matcher(name).replaceFirst("$1"))
-                        .map(name -> purge.target() == Purge.Target.TAGS ? SiteTags.inWords(name) : name)
+                        .map(name ->
+                                purge.target() == Purge.Target.TAGS ? SiteTags.inWords(name) : name)
                         .distinct()
                         .toList();
         int left = all.size() - MAX_NAMES;

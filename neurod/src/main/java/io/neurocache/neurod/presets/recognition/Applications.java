@@ -1,13 +1,12 @@
 package io.neurocache.neurod.presets.recognition;
 
-import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.neurod.cluster.ClusterStore;
