@@ -119,6 +119,7 @@ test.describe("with a default site", () => {
 
         await button(page, "Restore a version").click();
         await expect(page.getByLabel("Version to restore")).toHaveValue("2");
+        await expect(page.getByLabel("Version to restore")).not.toContainText("startup");
         await page.getByLabel("Version to restore").selectOption("1");
         await expectAccessible(page, "dialog[open]");
         await capture(page, "restore");

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expectAccessible } from "./support/axe.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
-import { button, stopClock } from "./support/page.mjs";
+import { button, drawn, stopClock } from "./support/page.mjs";
 
 const SCRAPER = { client: "203.0.113.7", agent: "<img src=x onerror=alert(1)>" };
 const FINDING = `% of origin requests for ${SITE} come from ${SCRAPER.client}`;
@@ -172,13 +172,13 @@ test("a lifetime and a new site are previewed, applied and undone", async ({ pag
     expect(await apply(4)).toBe(first);
 });
 
-test("the first configuration cannot be undone", async ({ page, allowErrors }) => {
-    allowErrors(/status of 404/);
+test("the first configuration cannot be undone", async ({ page }) => {
+    const history = page.waitForResponse("/admin/config/history");
     await page.goto("/ui/sites");
-    await button(page, "Restore a version").click();
-    await button(page, "Show the change").click();
-    await expect(page.getByRole("dialog")).toContainText("This node has no sites of its own");
-    await expect(button(page, "Apply")).toBeDisabled();
+    expect((await (await history).json()).versions).toHaveLength(1);
+    await expect(button(page, "Add a site")).toBeVisible();
+    await drawn(page);
+    await expect(button(page, "Restore a version")).toHaveCount(0);
 });
 
 test.describe("on a node with a local origins.yaml", () => {

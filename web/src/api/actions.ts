@@ -33,6 +33,9 @@ const PURGE = {
     done: "Confirmed. No node will serve the purged content again.",
 };
 
+const TAG_DONE =
+    "Confirmed. No node will serve content with exactly this tag again. The nodes do not report whether anything had the tag, so check its spelling if a page stays the same.";
+
 function targetOf(scope: PurgeScope, name: string) {
     return { key: { keys: [name] }, tag: { tags: [name] }, prefix: { prefix: name } }[scope];
 }
@@ -57,6 +60,7 @@ export function purge(scope: PurgeScope, name: string): Action {
         title: `Purge ${scope} ${name}`,
         effect: [...effects, CONFIRMATION].join(" "),
         countPath: countPath(scope, name),
+        done: scope === "tag" ? TAG_DONE : PURGE.done,
         command: `neuroctl cache purge ${flag}${shellQuote(name)}`,
         confirm: scope === "prefix" ? name : null,
         run: () => post("/purge", targetOf(scope, name)),

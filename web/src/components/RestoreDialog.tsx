@@ -21,7 +21,7 @@ export function RestoreDialog({ isOpen, ...props }: RestoreDialogProps) {
 }
 
 function Choice({ onClose, onChosen }: Omit<RestoreDialogProps, "isOpen">) {
-    const { versions, failure } = useVersions();
+    const { versions, hasStartup, failure } = useVersions();
     const [current, ...earlier] = versions;
     if (failure !== null) return <Failed what="the versions" failure={failure} />;
     if (current === undefined) return <Loading what="Loading the versions" />;
@@ -44,7 +44,7 @@ function Choice({ onClose, onChosen }: Omit<RestoreDialogProps, "isOpen">) {
                             Version {each.version}, from {timeOf(each)}
                         </option>
                     ))}
-                    {versions.at(-1)?.version === 1 ? (
+                    {hasStartup ? (
                         <option value={0}>The startup configuration of this node</option>
                     ) : null}
                 </select>

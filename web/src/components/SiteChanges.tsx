@@ -22,7 +22,7 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
     const canModify = useCanModify();
     const [isFormOpen, setFormOpen] = useState(false);
     const [isRestoring, setRestoring] = useState(false);
-    const { versions } = useVersions(canModify);
+    const { versions, hasStartup } = useVersions(canModify);
     const choose = (event: FormEvent<HTMLFormElement>) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
@@ -42,7 +42,7 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
                     Add a site
                 </button>
             ) : null}
-            {canModify && versions.length > 0 ? (
+            {canModify && (hasStartup || versions.length > 1) ? (
                 <button type="button" onClick={() => setRestoring(true)}>
                     Restore a version
                 </button>

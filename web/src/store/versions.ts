@@ -10,5 +10,10 @@ export interface Version {
 /** Polls the versions of origins.yaml, which are listed newest first. */
 export function useVersions(isWanted = true) {
     const { data, failure } = useResource(isWanted ? "/admin/config/history" : null, HISTORY_MS);
-    return { versions: (data as { versions: Version[] } | null)?.versions ?? [], failure };
+    const history = data as { versions: Version[]; can_restore_startup: boolean } | null;
+    return {
+        versions: history?.versions ?? [],
+        hasStartup: history?.can_restore_startup === true,
+        failure,
+    };
 }

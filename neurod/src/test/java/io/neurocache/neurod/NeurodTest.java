@@ -254,6 +254,7 @@ final class NeurodTest {
                 "path: /, cache: off | covers the whole site",
                 "path: /a.js, headers: { Vary: \"\" } | cannot remove Vary",
                 "path: /admin, allow: 10.0.0.1 |",
+                "path: /about, default-ttl: 1m |",
                 "path: /api, exact: on, origin: 4000 |",
                 "path: /health, lift: allow, respond: 200 |",
                 "path: [/robots.txt, /img/**, \"*.css\"], ttl: 1h |"

@@ -247,7 +247,8 @@ record ConfigApi(
         return new AdminReply.ConfigHistory(
                 versions.entrySet().stream()
                         .map(each -> new ConfigVersion(each.getKey(), each.getValue().toString()))
-                        .toList());
+                        .toList(),
+                versions.containsKey(1L) && !settings.ownOrigins().isBlank());
     }
 
     /**

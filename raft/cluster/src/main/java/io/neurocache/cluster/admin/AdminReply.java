@@ -364,8 +364,10 @@ public interface AdminReply {
     /**
      * The response from {@code /admin/config/history}, which lists the recent versions of
      * origins.yaml, newest first.
+     *
+     * @param canRestoreStartup whether version 0, the node's own configuration, precedes the listed versions and has sites
      */
-    record ConfigHistory(List<ConfigVersion> versions) {}
+    record ConfigHistory(List<ConfigVersion> versions, boolean canRestoreStartup) {}
 
     /** A configuration version and an ISO 8601 timestamp of when it was applied. */
     record ConfigVersion(long version, String applied) {}
