@@ -55,7 +55,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
                 split = ",",
                 description =
                         "Listen on this URL instead of the default ports, such as"
-                            + " http://127.0.0.1:8088.")
+                                + " http://127.0.0.1:8088.")
         List<String> listeners = new ArrayList<>();
 
         @Override

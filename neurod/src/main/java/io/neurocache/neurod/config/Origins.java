@@ -146,7 +146,10 @@ public record Origins(
                     + "; it will not be renewed unless you restore the acme setting";
         }
         Site site = routes.sites().find(host);
-        if (isOwn && site != null && site.servesHttp() && site.listeners().stream().noneMatch(Listener::isHttps)) {
+        if (isOwn
+                && site != null
+                && site.servesHttp()
+                && site.listeners().stream().noneMatch(Listener::isHttps)) {
             return "not needed";
         }
         return source + (isOwn ? ", which browsers do not trust" : ", until " + used.expiresAt());

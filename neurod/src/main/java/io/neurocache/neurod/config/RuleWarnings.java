@@ -20,7 +20,14 @@ import java.util.stream.Stream;
 final class RuleWarnings {
     /** Keys that are commonly meant for a single page, such as {@code /health}. */
     private static final List<RouteKey<?>> FOR_ONE_PAGE =
-            List.of(RouteKey.REDIRECT, RouteKey.RESPOND, RouteKey.REWRITE, RouteKey.LIFT, RouteKey.DEFAULT_TTL, RouteKey.TTL, RouteKey.IGNORE_CACHE_CONTROL);
+            List.of(
+                    RouteKey.REDIRECT,
+                    RouteKey.RESPOND,
+                    RouteKey.REWRITE,
+                    RouteKey.LIFT,
+                    RouteKey.DEFAULT_TTL,
+                    RouteKey.TTL,
+                    RouteKey.IGNORE_CACHE_CONTROL);
 
     /** The keys that deny access to some clients. */
     private static final List<RouteKey<?>> ACCESS =

@@ -365,7 +365,8 @@ public interface AdminReply {
      * The response from {@code /admin/config/history}, which lists the recent versions of
      * origins.yaml, newest first.
      *
-     * @param canRestoreStartup whether version 0, the node's own configuration, precedes the listed versions and has sites
+     * @param canRestoreStartup whether version 0, the node's own configuration, precedes the listed
+     *     versions and has sites
      */
     record ConfigHistory(List<ConfigVersion> versions, boolean canRestoreStartup) {}
 
