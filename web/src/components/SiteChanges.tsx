@@ -2,8 +2,9 @@ import { type FormEvent, type ReactNode, useState } from "react";
 import type { Change } from "../api/config";
 import { LIFETIMES, type LifetimeKey, setLifetime } from "../domain/changes";
 import { useCanModify } from "../store/hooks";
+import { useVersions } from "../store/versions";
 import { Modal } from "./Modal";
-import { RestoreDialog, useVersions } from "./RestoreDialog";
+import { RestoreDialog } from "./RestoreDialog";
 
 const TITLE = "Change a lifetime";
 
@@ -21,7 +22,7 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
     const canModify = useCanModify();
     const [isFormOpen, setFormOpen] = useState(false);
     const [isRestoring, setRestoring] = useState(false);
-    const { versions } = useVersions(canModify);
+    const { versions, hasStartup } = useVersions(canModify);
     const choose = (event: FormEvent<HTMLFormElement>) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);
@@ -41,7 +42,7 @@ export function SiteChanges({ site, onAdd, onChosen }: SiteChangesProps) {
                     Add a site
                 </button>
             ) : null}
-            {canModify && versions.length > 0 ? (
+            {canModify && (hasStartup || versions.length > 1) ? (
                 <button type="button" onClick={() => setRestoring(true)}>
                     Restore a version
                 </button>

@@ -11,6 +11,7 @@ import io.neurocache.edge.server.ListenException;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.neurod.config.CertificateLoader;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Nodes;

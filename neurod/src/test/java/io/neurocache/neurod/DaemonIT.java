@@ -34,6 +34,7 @@ import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.config.Acme;
+import io.neurocache.neurod.config.BindErrors;
 import io.neurocache.neurod.config.ConfigException;
 import io.neurocache.neurod.config.Origins;
 import io.neurocache.neurod.config.Settings;

@@ -10,6 +10,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.reasons.MissReason;
+import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.rules.ImageRules;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -22,9 +23,11 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -68,6 +71,18 @@ public record SampledRequest(
     static final int MAX_CHARS = 200;
 
     private static final String CUT = "...";
+
+    /** The reasons that show that a response may be meant for only one visitor. */
+    private static final Set<Reason> PERSONAL =
+            EnumSet.of(
+                    Reason.PRIVATE,
+                    Reason.NO_STORE,
+                    Reason.NOT_REUSABLE,
+                    Reason.NEEDS_PRESET,
+                    Reason.REQUEST_NO_STORE,
+                    Reason.SET_COOKIE,
+                    Reason.TOKEN,
+                    Reason.PERSONAL_PAGE);
 
     /**
      * Classifies requests by how they were served. Each kind is sampled separately, so that rare
@@ -197,6 +212,17 @@ public record SampledRequest(
         return query.isEmpty() ? url : url + "?" + query;
     }
 
+    /** Returns this request without its query, if that may concern only one visitor. */
+    SampledRequest withoutPersonalQuery() {
+        boolean isPersonal =
+                isPrivate
+                        || !(method.equals("GET") || method.equals("HEAD"))
+                        || PERSONAL.contains(obstacle.kind());
+        return isPersonal && !query.isEmpty()
+                ? with(UrlText.HIDDEN, pageView, reason, weight)
+                : this;
+    }
+
     boolean isTruncated() {
         return url.endsWith(CUT) || query.endsWith(CUT);
     }
@@ -208,7 +234,7 @@ public record SampledRequest(
     /** Returns this request, which is no longer a page view if its site's rules have changed. */
     SampledRequest under(Routes routes) {
         boolean isSame = pageView == PageView.NONE || revision == routes.revision(site);
-        return isSame ? this : with(PageView.OUTDATED, reason, weight);
+        return isSame ? this : with(query, PageView.OUTDATED, reason, weight);
     }
 
     SampledRequest withWeight(double next) {
@@ -216,16 +242,17 @@ public record SampledRequest(
     }
 
     SampledRequest with(String nextReason, double nextWeight) {
-        return with(pageView, nextReason, nextWeight);
+        return with(query, pageView, nextReason, nextWeight);
     }
 
-    private SampledRequest with(PageView nextView, String nextReason, double nextWeight) {
+    private SampledRequest with(
+            String nextQuery, PageView nextView, String nextReason, double nextWeight) {
         return new SampledRequest(
                 site,
                 revision,
                 method,
                 url,
-                query,
+                nextQuery,
                 client,
                 agent,
                 nextView,

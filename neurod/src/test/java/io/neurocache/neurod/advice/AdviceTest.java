@@ -334,7 +334,7 @@ class AdviceTest {
 
     @Test
     void anEditorsResponseIsNotTakenForWhatGuestsGet() throws Exception {
-        application = _ -> ok("", PAGE, NO_STORE);
+        application = _ -> ok("<html></html>", PAGE, NO_STORE);
         start("preset: generic");
         visit(4, "/edited");
         rig.ask("PURGE", "example.com", "/edited");

@@ -6,7 +6,7 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.coherence.SiteTags;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.neurod.cluster.ClusterStore;
@@ -220,7 +220,7 @@ public final class Applications implements AutoCloseable {
      */
     private void purge(Site site) throws IOException, InterruptedException {
         if (site.hosts().contains(HostMap.ANY)) {
-            store.purge(EdgeRequest.Purge.Target.TAGS, Route.DEFAULT_SITE_TAG);
+            store.purge(EdgeRequest.Purge.Target.TAGS, SiteTags.ofWildcard(HostMap.ANY));
             return;
         }
         for (String host : site.namedHosts()) {
