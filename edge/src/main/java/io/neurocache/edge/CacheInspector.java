@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * reported. Purged objects are omitted.
  */
 public final class CacheInspector {
-    private static final int MAX_SEARCHED_OBJECTS = 2_000;
+    private static final int MAX_SEARCHED_OBJECTS = 500;
 
     private final ActiveFills fills;
     private final FailedRefreshes failedRefreshes;
@@ -308,9 +308,10 @@ public final class CacheInspector {
 
     /** Looks at the home page of a URL's host, and at its other pages among the first objects. */
     private int countMarkedPages(Routes routes, String url) {
-        String home = homePage(url);
+        CacheRequest request = CacheRequest.ofUrl(routes, homePage(url), Fields.EMPTY);
+        String home = request.key();
         Set<String> marked = new HashSet<>();
-        if (isMarkedPage(copy(home, CacheRequest.ofUrl(routes, home, Fields.EMPTY)))) {
+        if (isMarkedPage(copy(home, request))) {
             marked.add(home);
         }
         objects.visit(

@@ -255,7 +255,8 @@ record Examination(UrlReport report, Advisor advisor, long now) {
         }
         OriginError error = history().error();
         long age = freshness.correctedInitialAgeMillis();
-        if (age >= millis && !freshness.isPresetPage() && error == null) {
+        boolean isShortened = freshness.isPresetPage() || freshness.isSoftPurged();
+        if (age >= millis && !isShortened && error == null) {
             return found(Reason.EXPIRED_ON_ARRIVAL)
                     .followedBy(
                             "It was "

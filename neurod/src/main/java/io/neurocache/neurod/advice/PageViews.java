@@ -23,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import io.neurocache.edge.http.UrlText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,8 @@ public final class PageViews {
 
     /** The shortest wait for the origin that justifies keeping pages warm. */
     private static final long SLOW_MICROS = 100_000;
+
+    private static final Set<Integer> OUTAGE = Set.of(502, 503, 504);
 
     private PageViews() {}
 
@@ -121,7 +125,7 @@ public final class PageViews {
         Set<String> hit =
                 pages.stream()
                         .filter(each -> each.obstacle().equals(Obstacle.NONE))
-                        .map(SampledRequest::target)
+                        .flatMap(each -> Stream.of(each.target(), each.url() + "?" + UrlText.HIDDEN))
                         .collect(Collectors.toSet());
         Predicate<SampledRequest> isOver =
                 each ->
@@ -136,7 +140,7 @@ public final class PageViews {
         // that has never worked.
         boolean hasWorked = pages.stream().anyMatch(each -> each.status() < 500);
         return pages.stream()
-                .filter(each -> !hasWorked || (each.status() != 502 && each.status() != 503))
+                .filter(each -> !hasWorked || !OUTAGE.contains(each.status()))
                 .filter(mayBeOver.and(isOver).negate())
                 .toList();
     }

@@ -45,7 +45,7 @@ record Remedies(Advisor advisor, @Nullable UrlReport page) {
         Obstacle obstacle = refined(seen);
         boolean needsRoute = obstacle.kind() == Reason.TRACKING && keepsParameters(advisor.site());
         Remedy remedy = remedy(obstacle);
-        if (remedy.place() == Remedy.Place.PAGE && hasQuery()) {
+        if (remedy.place() == Remedy.Place.PAGE) {
             remedy = remedy.risking(Advice.sentences(remedy.risk(), OTHER_QUERIES));
         }
         return new Advice(obstacle, remedy, needsRoute ? null : advisor.siteName(), path());

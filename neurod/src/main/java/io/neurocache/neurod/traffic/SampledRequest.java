@@ -72,18 +72,6 @@ public record SampledRequest(
 
     private static final String CUT = "...";
 
-    /** The reasons that show that a response may be meant for only one visitor. */
-    private static final Set<Reason> PERSONAL =
-            EnumSet.of(
-                    Reason.PRIVATE,
-                    Reason.NO_STORE,
-                    Reason.NOT_REUSABLE,
-                    Reason.NEEDS_PRESET,
-                    Reason.REQUEST_NO_STORE,
-                    Reason.SET_COOKIE,
-                    Reason.TOKEN,
-                    Reason.PERSONAL_PAGE);
-
     /**
      * Classifies requests by how they were served. Each kind is sampled separately, so that rare
      * errors are not crowded out by millions of hits.
@@ -212,12 +200,12 @@ public record SampledRequest(
         return query.isEmpty() ? url : url + "?" + query;
     }
 
-    /** Returns this request without its query, if that may concern only one visitor. */
+    /** Returns this request without its query, unless all guests can get the same response. */
     SampledRequest withoutPersonalQuery() {
         boolean isPersonal =
                 isPrivate
                         || !(method.equals("GET") || method.equals("HEAD"))
-                        || PERSONAL.contains(obstacle.kind());
+                        || !obstacle.kind().nature().isCacheable();
         return isPersonal && !query.isEmpty()
                 ? with(UrlText.HIDDEN, pageView, reason, weight)
                 : this;

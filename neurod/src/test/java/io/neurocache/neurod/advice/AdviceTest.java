@@ -337,7 +337,7 @@ class AdviceTest {
         application = _ -> ok("<html></html>", PAGE, NO_STORE);
         start("preset: generic");
         visit(4, "/edited");
-        rig.ask("PURGE", "example.com", "/edited");
+        rig.send("PURGE", "/edited", "", "Host", "example.com");
         visit(5, "/edited", "Cookie: session=1");
 
         UrlReport report = report("http://example.com/edited");
