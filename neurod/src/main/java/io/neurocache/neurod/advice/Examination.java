@@ -356,7 +356,7 @@ record Examination(UrlReport report, Advisor advisor, long now) {
 
     /** A diagnosis has a reason, but only the visits show whether a cookie is to blame. */
     private Diagnosis blamingCookies(Diagnosis diagnosis, Obstacle largest, Obstacle last) {
-        if (largest.kind() == Reason.SIGNED_IN
+        if (Advisor.isCookie(largest)
                 && Advisor.isCookie(last)
                 && diagnosis.reason().nature() == Nature.LASTING) {
             // The headers of a signed-in visitor's response say nothing about what a guest gets.

@@ -4,6 +4,7 @@ import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Pages;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.reasons.Traits.Nature;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.neurocache.edge.http.UrlText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +125,8 @@ public final class PageViews {
         Set<String> hit =
                 pages.stream()
                         .filter(each -> each.obstacle().equals(Obstacle.NONE))
-                        .flatMap(each -> Stream.of(each.target(), each.url() + "?" + UrlText.HIDDEN))
+                        .flatMap(
+                                each -> Stream.of(each.target(), each.url() + "?" + UrlText.HIDDEN))
                         .collect(Collectors.toSet());
         Predicate<SampledRequest> isOver =
                 each ->

@@ -106,9 +106,13 @@ class AdviceTest {
         return rig.edge().explain(url, new RequestHead("GET", "http", "", "/", Fields.EMPTY));
     }
 
-    private Change explain(String target) {
+    private Diagnosis diagnose(String target) {
         UrlReport report = report("http://example.com" + target);
-        return Diagnosis.of(report, sample(), rig.now().toEpochMilli()).change();
+        return Diagnosis.of(report, sample(), rig.now().toEpochMilli());
+    }
+
+    private Change explain(String target) {
+        return diagnose(target).change();
     }
 
     /** Returns the largest obstacle, as {@code site list} and the dashboard show it. */
@@ -181,7 +185,7 @@ class AdviceTest {
         browseShop(CURRENCY, 1);
         assertThat(obstacle().title()).contains("a form");
         assertThat(explain("/p0").text()).contains("keeps the form working");
-        assertThat(explain("/next").text()).contains("cannot tell yet");
+        assertThat(diagnose("/next").text()).contains("cannot tell yet");
     }
 
     @ParameterizedTest
@@ -336,13 +340,26 @@ class AdviceTest {
     void anEditorsResponseIsNotTakenForWhatGuestsGet() throws Exception {
         application = _ -> ok("<html></html>", PAGE, NO_STORE);
         start("preset: generic");
-        visit(4, "/edited");
-        rig.send("PURGE", "/edited", "", "Host", "example.com");
         visit(5, "/edited", "Cookie: session=1");
 
-        UrlReport report = report("http://example.com/edited");
-        assertThat(Diagnosis.of(report, sample(), rig.now().toEpochMilli()).reason())
-                .isEqualTo(Reason.SIGNED_IN);
+        assertThat(diagnose("/edited").reason()).isEqualTo(Reason.GUESTS_UNKNOWN);
+    }
+
+    @Test
+    void aReaderSeesOnlyTheQueriesOfCacheablePages() throws Exception {
+        application =
+                request ->
+                        request.target().startsWith("/list")
+                                ? ok("", PAGE, FRESH)
+                                : "HTTP/1.1 302 Found\r\nLocation: /\r\nContent-Length: 0\r\n\r\n";
+        start("");
+        get("/list?page=2");
+        get("/leave?name=bob");
+
+        var traffic = sampler.read("", TrafficSampler.Window.HOUR, 4_096);
+        assertThat(traffic.withoutPersonalQueries().requests())
+                .extracting(SampledRequest::query)
+                .containsExactlyInAnyOrder("page=2", "REDACTED");
     }
 
     @Test
