@@ -54,12 +54,13 @@ public final class OriginsFile {
     private static final String ORIGINS = "origins";
 
     /// The top-level `trusted-proxies` lists the addresses or ranges of the [proxies in front of
-    /// the node](origin-requests.md#proxies-in-front-of-a-node), whose `X-Forwarded-For` and `X-Forwarded-Proto` headers give each
-    /// visitor's address and scheme. Without it, access rules see the proxy's address.
+    /// the node](origin-requests.md#proxies-in-front-of-a-node), whose `X-Forwarded-For` and
+    /// `X-Forwarded-Proto` headers give each visitor's address and scheme. Without it, access rules
+    /// see the proxy's address.
     private static final String TRUSTED_PROXIES = "trusted-proxies";
 
-    /// The top-level `notify` is a webhook URL that is [notified](monitoring.md#notifications) when an
-    /// incident starts or ends.
+    /// The top-level `notify` is a webhook URL that is [notified](monitoring.md#notifications) when
+    /// an incident starts or ends.
     private static final String NOTIFY = "notify";
 
     /// With the top-level `private-uploads: on`, reading an object under `/cache/` requires a

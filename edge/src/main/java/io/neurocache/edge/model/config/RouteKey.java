@@ -175,8 +175,8 @@ public final class RouteKey<T> {
                     .byDefault(Zones.OFF)
                     .scope(Scope.OWN_ORIGIN);
 
-    /// `http2` decides whether the node speaks [HTTP/2](origin-requests.md#http2) to the origin.
-    /// By default, it does so only for gRPC, because a slow client can delay others on the same
+    /// `http2` decides whether the node speaks [HTTP/2](origin-requests.md#http2) to the origin. By
+    /// default, it does so only for gRPC, because a slow client can delay others on the same
     /// connection.
     public static final RouteKey<Http2> HTTP2 =
             string("http2", text -> Units.parseOnOrOff(text) ? Http2.ON : Http2.OFF)
@@ -276,8 +276,8 @@ public final class RouteKey<T> {
             RouteKey.<ForwardAuth>of("forward-auth", ForwardAuth::read).addingUp(Match.POSSIBLE);
 
     /// `signed-urls` lists up to eight keys of at least 16 characters. The route then accepts only
-    /// GET and HEAD requests for [files](../guides/recipes.md#links-that-expire) or [folders](access.md#folder-tokens)
-    /// that are signed with one of them.
+    /// GET and HEAD requests for [files](../guides/recipes.md#links-that-expire) or
+    /// [folders](access.md#folder-tokens) that are signed with one of them.
     public static final RouteKey<SignedUrls> SIGNED_URLS =
             of("signed-urls", SignedUrls::read).addingUp(Match.POSSIBLE);
 
@@ -297,8 +297,8 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /// `purge-from` has the addresses or ranges that may send [`PURGE` and `BAN`
-    /// requests](purge.md#purge-and-ban) to a site. Their purges by tag can also remove
-    /// other sites' responses.
+    /// requests](purge.md#purge-and-ban) to a site. Their purges by tag can also remove other
+    /// sites' responses.
     public static final RouteKey<List<AddressRange>> PURGE_FROM =
             list("purge-from", 64, AddressRange::parse)
                     .byDefault(List.of())
@@ -519,8 +519,8 @@ public final class RouteKey<T> {
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
     // SiteDefaults turns this on for sites.
-    /// `compress` lets the node [compress responses](caching.md#compression). By default, it is on for
-    /// sites, and off under `origins`.
+    /// `compress` lets the node [compress responses](caching.md#compression). By default, it is on
+    /// for sites, and off under `origins`.
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
 
     /// `images` serves cached JPEG and PNG files [as AVIF](../guides/images.md), which is smaller
@@ -555,8 +555,8 @@ public final class RouteKey<T> {
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);
 
     /// `stale-when-partitioned` is how long a partitioned node serves its responses before it
-    /// fetches them again. Purges can stay [pending](purge.md#pending-purges) for the
-    /// longest time that any route sets.
+    /// fetches them again. Purges can stay [pending](purge.md#pending-purges) for the longest time
+    /// that any route sets.
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 

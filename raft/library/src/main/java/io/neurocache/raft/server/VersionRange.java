@@ -9,8 +9,8 @@ import io.neurocache.base.Check;
  */
 public record VersionRange(int min, int max) {
     /**
-     * The range that this build supports. See docs/reference/stability.md#formats for the rules on changing
-     * it.
+     * The range that this build supports. See docs/reference/stability.md#formats for the rules on
+     * changing it.
      */
     public static final VersionRange OF_BUILD = new VersionRange(1, 2);
 
