@@ -96,7 +96,7 @@ public record SharedFiles(List<Path> directories, List<String> arguments) {
                     own.path(),
                     "must be an absolute path in "
                             + new SharedFiles(bounds)
-                            + ", because all nodes use this configuration");
+                            + " (see --file-dirs), because all nodes use this configuration");
         }
         return new Directory(
                 new SharedFiles(bounds).check(named).toString(),

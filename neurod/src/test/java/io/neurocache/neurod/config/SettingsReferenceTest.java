@@ -76,7 +76,10 @@ class SettingsReferenceTest {
         String[] parts = setting.comment().split("(?=\n\n)", 2);
         String type = SettingTypes.of(setting.name());
         // A default that depends on other settings is explained by the comment.
-        String usual = setting.comment().contains("By default") ? "" : setting.shownDefault();
+        String usual =
+                setting.comment().replace('\n', ' ').contains("By default")
+                        ? ""
+                        : setting.shownDefault();
         String values;
         if (type.isEmpty()) {
             values = usual.isEmpty() ? "" : "\nThe default is " + usual + ".";
