@@ -284,6 +284,16 @@ class DirectorySiteTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"long.html, false", "long.js, true"})
+    void onlyStaticFilesAreCompressedAgain(String name, boolean shrinks) throws IOException {
+        write(name, IntStream.range(0, 3000).map(i -> i * i).boxed().toList().toString());
+        rig.get("/" + name);
+        String quick = header("Content-Length", "/" + name, "Accept-Encoding", "br");
+        String later = header("Content-Length", "/" + name, "Accept-Encoding", "br");
+        assertThat(Integer.parseInt(later) < Integer.parseInt(quick)).isEqualTo(shrinks);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "",

@@ -116,15 +116,11 @@ public final class CompressionRules {
 
     /**
      * Returns whether a response changes so rarely that the slowest Brotli setting is worthwhile.
-     * That is true of static files, and of all files in a directory, whose responses address this
-     * cache by name.
+     * That is true of static files. Pages are left out even in a directory, because a site has
+     * thousands of them, and a crawler requests each one again.
      */
     public static boolean deservesBestBrotli(String key, ResponseHead head) {
-        String surrogate = head.fields().first(SurrogateControl.NAME);
-        return head.status() == 200
-                && (StaticFiles.isStatic(key, head.fields())
-                        || (surrogate != null
-                                && surrogate.endsWith(";" + SurrogateControl.DEVICE)));
+        return head.status() == 200 && StaticFiles.isStatic(key, head.fields());
     }
 
     /** Returns whether the headers of a request or response lack {@code no-transform}. */
