@@ -9,6 +9,8 @@ updates:
     ignore:
       - dependency-name: "net.jqwik:*"
       - dependency-name: "com.microsoft.onnxruntime:*"
+      - dependency-name: "ai.djl*"
+      - dependency-name: "tech.kwik:kwik"
       - dependency-name: "org.junit:*"
         update-types: ["version-update:semver-major"]
     groups:
