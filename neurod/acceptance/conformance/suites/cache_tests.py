@@ -13,6 +13,7 @@ SOURCE = Checkout("http-tests/cache-tests", "b55b8bda3dbb8c927c04e85bd8d496a8caa
 def install():
     SOURCE.install()
     if not (DOWNLOADS / "node_modules/undici").exists():
+        # The suite's package.json asks for version 7.
         run("npm", "install", "--ignore-scripts", "--no-save", "--prefix", DOWNLOADS, "undici@7.30.4")
 
 
