@@ -350,7 +350,10 @@ public final class SiteEditor {
      * @throws IllegalArgumentException if the site does not exist or the key is not set there
      */
     public SiteEditor unset(String host, List<String> paths, String key) {
-        Node site = site(host).getValueNode();
+        NodeTuple found = site(host);
+        if (!(found.getValueNode() instanceof MappingNode site)) {
+            return expand(found).unset(host, paths, key);
+        }
         Stream<Node> owners =
                 paths.isEmpty()
                         ? Stream.of(site)

@@ -448,4 +448,14 @@ class SiteEditorTest {
                 .map(SiteEditor::scalars)
                 .contains(List.of("a\\,b"));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sites:\n  a: localhost:1\n", "sites: { a: 'localhost:1' }"})
+    void aSiteInTheShortFormCanSwapItsOriginForARedirect(String text) {
+        SiteEditor file =
+                new SiteEditor(text)
+                        .unset("a", List.of(), "origin")
+                        .set("a", List.of(), "redirect=https://b");
+        assertThat(SiteEditor.settingsOf(file.settings("a"))).containsExactly("redirect");
+    }
 }
