@@ -9,7 +9,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.StaticFiles;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -159,8 +159,8 @@ public final class ResumingCall extends ForwardingCall {
     }
 
     private static boolean isPrivate(Fields fields) {
-        return Tokens.has(fields, "Cache-Control", "private")
-                || Tokens.has(fields, "Cache-Control", "no-store");
+        CacheControl.Response directives = CacheControl.ofResponse(fields);
+        return directives.isPrivate() || directives.noStore();
     }
 
     private boolean isWholeFile(ResponseHead head) {

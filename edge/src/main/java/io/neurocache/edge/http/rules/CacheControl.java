@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,8 @@ public final class CacheControl {
                     "proxy-revalidate",
                     "must-understand",
                     "immutable");
+    private static final Pattern RESTRICTION =
+            Pattern.compile("(?i)(?<![\\w-])(?:private|no-store|no-cache)(?![\\w-])");
 
     private CacheControl() {}
 
@@ -220,10 +224,26 @@ public final class CacheControl {
     }
 
     /**
-     * Parses CDN-Cache-Control. Returns null if the header is missing, empty or malformed, or if a
-     * known directive has a value of the wrong type.
+     * Parses CDN-Cache-Control, or returns null if it does not apply. If a mistake would hide a
+     * restriction, as in {@code No-Store} or {@code max-age=60; private}, nothing may be stored.
      */
     private static @Nullable Directives targeted(Fields fields) {
+        Directives valid = structured(fields);
+        for (String element : Tokens.list(fields, CDN_CACHE_CONTROL)) {
+            if (valid == null
+                    ? RESTRICTION.matcher(element).find()
+                    : Directive.parseAll(element).size() > 1) {
+                return Directives.of(List.of("no-store"));
+            }
+        }
+        return valid;
+    }
+
+    /**
+     * Returns null if CDN-Cache-Control is missing, empty or malformed, or if a known directive has
+     * a value of the wrong type.
+     */
+    private static @Nullable Directives structured(Fields fields) {
         Map<String, Item> members = StructuredDictionary.of(fields, CDN_CACHE_CONTROL);
         if (members.isEmpty()) {
             return null;
@@ -262,7 +282,25 @@ public final class CacheControl {
      * @param malformed whether the name is followed by something other than a valid argument
      */
     private record Directive(String name, String argument, boolean malformed) {
-        static Directive parse(String element) {
+        /**
+         * Returns the directive with which a list element starts. If that is malformed, it is
+         * followed by any restrictions in the rest, as in {@code public; no-store}.
+         */
+        static List<Directive> parseAll(String element) {
+            Directive first = parse(element);
+            if (!first.malformed) {
+                return List.of(first);
+            }
+            Stream<Directive> others =
+                    RESTRICTION
+                            .matcher(element)
+                            .results()
+                            .filter(word -> word.start() > 0)
+                            .map(word -> parse(word.group()));
+            return Stream.concat(Stream.of(first), others).toList();
+        }
+
+        private static Directive parse(String element) {
             int end = Tokens.tokenEnd(element, 0);
             String name = Tokens.lower(element.substring(0, end));
             if (end == element.length()) {
@@ -304,15 +342,17 @@ public final class CacheControl {
      */
     private record Directives(List<Directive> list) {
         static Directives of(Fields fields) {
+            return of(Tokens.list(fields, CACHE_CONTROL));
+        }
+
+        static Directives of(List<String> elements) {
             List<Directive> list = new ArrayList<>(2);
-            Tokens.list(fields, CACHE_CONTROL)
-                    .forEach(element -> list.add(Directive.parse(element)));
+            elements.forEach(element -> list.addAll(Directive.parseAll(element)));
             return new Directives(list);
         }
 
         static Directives ofSurrogate(Fields fields) {
-            return new Directives(
-                    SurrogateControl.directives(fields).stream().map(Directive::parse).toList());
+            return of(SurrogateControl.directives(fields));
         }
 
         /** Returns the lifetime for a shared cache in seconds, or {@link #ABSENT}. */

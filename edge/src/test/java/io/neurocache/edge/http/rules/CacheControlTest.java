@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.http.Fields;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,24 @@ class CacheControlTest {
 
     private static CacheControl.Request request(String value) {
         return CacheControl.ofRequest(Fields.of("Cache-Control", value));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "max-age=60, must-revalidate; private",
+                "max-age=60, no-transform no-store",
+                "public;No-Cache",
+                "a=\"unclosed, private"
+            })
+    void aRestrictionAppliesAfterAWrongSeparator(String value) {
+        assertFalse(response(value).allowsReuse(Set.of()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=\"private\"", "a=private", "public; x-private", "a; no-store-b"})
+    void anArgumentOrALongerWordIsNoRestriction(String value) {
+        assertTrue(response(value).allowsReuse(Set.of()));
     }
 
     @Test

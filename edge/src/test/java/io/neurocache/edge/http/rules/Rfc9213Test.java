@@ -70,9 +70,7 @@ class Rfc9213Test {
                 "MaX-aGe=3600",
                 "max-age",
                 "max-age=1000000000000000",
-                "no-store=1",
-                "no-cache=1",
-                "max-age=1 no-store",
+                "public=1",
                 "a=\"",
                 "a=(1",
                 "a=?2",
@@ -83,6 +81,20 @@ class Rfc9213Test {
         CacheControl.Response response = both(targeted, "max-age=5");
         assertFalse(response.targeted());
         assertEquals(5, response.maxAge());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "No-Store",
+                "private,",
+                "no-store=1",
+                "no-cache=1",
+                "max-age=1 no-store",
+                "max-age=60; private"
+            })
+    void aMistakeDoesNotLiftARestriction(String targeted) {
+        assertTrue(both(targeted, "max-age=5").noStore());
     }
 
     @Test
