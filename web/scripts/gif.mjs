@@ -20,7 +20,7 @@ import { Playback } from "./gif/playback.mjs";
 const FRAMES_PER_SECOND = 10;
 const FRAME_MS = 1000 / FRAMES_PER_SECOND;
 /** The images are 800 pixels wide. */
-const SIZE = { width: 1000, height: 930 };
+const SIZE = { width: 1000, height: 1030 };
 const SCALE = 0.8;
 const CAPTION_HEIGHT = 46;
 const MAX_BYTES = 3 << 20;
@@ -187,7 +187,7 @@ function encode(folder) {
 const { begin, outage, recovery, past } = scenes();
 const folder = mkdtempSync(join(tmpdir(), "neurocache-gif-"));
 const browser = await chromium.launch({ executablePath: findChromium() });
-const server = new Playback(events.slice(0, countUntil(begin)), header.lists);
+const server = new Playback(events.slice(0, countUntil(begin)), header.responses);
 try {
     await server.listen();
     const page = await browser.newPage({

@@ -1,11 +1,14 @@
 /**
  * Records an outage that a real cluster survives, for the animation in the README:
  *
- *     node scripts/outage.mjs recordings/outage.ndjson.gz
+ *     node scripts/outage.mjs recordings/outage.ndjson.gz [../docs/images/sites.png]
  *
  * Three nodes serve a shop with three origins. One origin is killed for 20 seconds, and meanwhile the
- * leader; a purge has to go through. Takes three minutes. The ports 7000 to 7002, 8080 to 8082 and
+ * leader; a purge has to go through. Takes four minutes. The ports 7000 to 7002, 8080 to 8082 and
  * 9001 to 9003 must be free.
+ *
+ * With a second argument, the script also saves a picture of the Sites page before the outage. That
+ * needs a browser, and five more minutes of traffic to fill the charts.
  */
 import { fork, spawn } from "node:child_process";
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,17 +17,31 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { expect } from "@playwright/test";
+import { chromium, expect } from "@playwright/test";
+import { findChromium } from "../e2e/support/chromium.mjs";
+import { drawn } from "../e2e/support/page.mjs";
 import { HOST, Visitors } from "./outage/visitors.mjs";
 
 const NEUROD = fileURLToPath(new URL("../../bin/neurod", import.meta.url));
 const ORIGIN = fileURLToPath(new URL("outage/origin.mjs", import.meta.url));
 const IDS = [1, 2, 3];
 const ORIGINS = { app: 9001, media: 9002, api: 9003 };
-const REQUESTS_PER_SECOND = 240;
+const REQUESTS_PER_SECOND = 120;
+/** Nodes that have just started are slow, and would report each other as unreachable. */
+const FIRST_REQUESTS_PER_SECOND = 5;
 const START_MS = 180_000;
 /** Until the nodes have what visitors request. */
 const WARM_UP_MS = 30_000;
+/** The shortest period that the Sites page can show. */
+const SITES_PERIOD_MINUTES = 5;
+const SITES_SIZE = { width: 1200, height: 900 };
+/** What the overview requests besides the events, spelled as it does. */
+const POLLED = [
+    "/admin/traffic?window=24h&by=requests&limit=1",
+    "/admin/traffic?window=5m&by=requests&limit=6",
+    "/admin/traffic?window=5m&by=errors&limit=6",
+    "/admin/findings?site=",
+];
 
 const FILES = {
     "nodes.yaml": `nodes:
@@ -43,9 +60,9 @@ sites:
     hosts: `127.0.0.1 localhost ${Object.keys(ORIGINS).join(" ")}\n`,
 };
 
-const [out] = process.argv.slice(2);
+const [out, sitesPicture] = process.argv.slice(2);
 if (out === undefined) {
-    console.error("usage: node scripts/outage.mjs OUT.ndjson.gz");
+    console.error("usage: node scripts/outage.mjs OUT.ndjson.gz [SITES.png]");
     process.exit(2);
 }
 
@@ -87,7 +104,9 @@ function startNode(id) {
     };
     const env = {
         ...process.env,
-        NEURO_JAVA_OPTS: `-Djdk.net.hosts.file=${join(folder, "hosts")}`,
+        XDG_STATE_HOME: folder,
+        // The optimizing compilers of three nodes would take the processor from their visitors.
+        NEURO_JAVA_OPTS: `-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=${join(folder, "hosts")}`,
     };
     nodes.set(
         id,
@@ -105,13 +124,39 @@ async function leader(id) {
     return (await (await fetch(`${edgeOf(id)}/metrics.json`)).json()).raft.leader;
 }
 
+/** Watches the Sites page until its charts are full, and saves a picture of it. */
+async function captureSites(path) {
+    const browser = await chromium.launch({ executablePath: findChromium() });
+    try {
+        const page = await browser.newPage({
+            viewport: SITES_SIZE,
+            colorScheme: "dark",
+            timezoneId: "UTC",
+        });
+        const link = await fetch(`${edgeOf(1)}/admin/link`, {
+            method: "POST",
+            headers: credentialsOf(1),
+        });
+        const { hash } = new URL((await link.json()).path, edgeOf(1));
+        page.setDefaultTimeout(START_MS);
+        await page.goto(`${edgeOf(1)}/ui/sites?site=${HOST}&last=${SITES_PERIOD_MINUTES}m${hash}`);
+        await sleep(WARM_UP_MS + SITES_PERIOD_MINUTES * 60_000);
+        await page.getByTestId("pages").waitFor();
+        // The notice about slow nodes is below the edge of the picture.
+        await page.getByText("These numbers exclude").waitFor({ state: "detached" });
+        await drawn(page);
+        await page.screenshot({ path });
+    } finally {
+        await browser.close();
+    }
+}
+
 /** Follows the events of a node. The first one is a snapshot of the cluster. */
 class Recorder {
     #stop = new AbortController();
     #text = "";
     #failure = null;
-    /** Responses of /admin/traffic, for the overview's top paths. */
-    #lists = [];
+    #responses = [];
     #timer = setInterval(
         () =>
             this.#poll().catch((error) => {
@@ -139,12 +184,11 @@ class Recorder {
     }
 
     async #poll() {
-        for (const by of ["requests", "errors"]) {
-            const response = await fetch(
-                `${edgeOf(this.id)}/admin/traffic?window=5m&limit=6&by=${by}`,
-                { headers: credentialsOf(this.id) },
-            );
-            this.#lists.push({ t: Date.now(), by, body: await response.json() });
+        for (const url of POLLED) {
+            const response = await fetch(edgeOf(this.id) + url, {
+                headers: credentialsOf(this.id),
+            });
+            this.#responses.push({ t: Date.now(), url, body: await response.json() });
         }
     }
 
@@ -168,7 +212,7 @@ class Recorder {
             version: events[0].version,
             from: events[0].seq,
             to: events.at(-1).seq,
-            lists: this.#lists,
+            responses: this.#responses,
         };
         return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join("");
     }
@@ -188,8 +232,11 @@ async function play() {
     await Promise.all(Object.keys(ORIGINS).map(startOrigin));
     for (const id of IDS) startNode(id);
     for (const id of IDS) await awaitHealthy(id);
-    visitors.begin(REQUESTS_PER_SECOND);
+    visitors.begin(FIRST_REQUESTS_PER_SECOND);
     await sleep(WARM_UP_MS);
+    visitors.begin(REQUESTS_PER_SECOND);
+    if (sitesPicture === undefined) await sleep(WARM_UP_MS);
+    else await captureSites(sitesPicture);
 
     const killed = await leader(1);
     const recorder = new Recorder(IDS.find((id) => id !== killed));

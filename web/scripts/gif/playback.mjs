@@ -6,14 +6,14 @@ import { preview } from "vite";
  * dashboard's own playback would not do for the README, because it shows a banner and no top paths.
  */
 export class Playback {
-    #lists;
+    #responses;
     #server;
     #stream;
 
-    /** `journal` has the events so far, and `lists` the recorded responses of /admin/traffic. */
-    constructor(journal, lists) {
+    /** `journal` has the events so far, and `responses` has what the node answered to polls. */
+    constructor(journal, responses) {
         this.journal = [...journal];
-        this.#lists = lists;
+        this.#responses = responses;
     }
 
     async listen() {
@@ -31,22 +31,19 @@ export class Playback {
         this.url = `http://127.0.0.1:${this.#server.httpServer.address().port}`;
     }
 
-    #respond({ pathname, searchParams }, response) {
+    #respond({ pathname, search, searchParams }, response) {
         if (pathname === "/wire") {
             const after = Number(searchParams.get("after"));
             this.#stream = response.writeHead(200, { "content-type": "text/event-stream" });
             this.#send(this.journal.filter(({ seq }) => seq > after));
-        } else if (pathname === "/admin/traffic") {
-            const now = this.journal.at(-1).t;
-            const isLatest = ({ t, by }) => t <= now && by === searchParams.get("by");
-            response.end(JSON.stringify(this.#lists.findLast(isLatest).body));
-        } else if (pathname === "/admin/audit") {
-            response.end(JSON.stringify({ sites: [], missing_nodes: [] }));
-        } else if (pathname === "/admin/findings") {
-            response.end(JSON.stringify({ findings: [], missing_nodes: [] }));
-        } else {
-            response.writeHead(404).end();
+            return;
         }
+        const now = this.journal.at(-1).t;
+        const latest = this.#responses.findLast(
+            ({ t, url }) => t <= now && url === pathname + search,
+        );
+        if (latest === undefined) response.writeHead(404).end();
+        else response.end(JSON.stringify(latest.body));
     }
 
     play(events) {

@@ -1,5 +1,6 @@
 // One of the origins of a demo shop: `node origin.mjs app|media|api PORT`. It is killed, not stopped.
 
+import { hash } from "node:crypto";
 import { createServer } from "node:http";
 
 /** What each origin sends for a path, and how long it takes. */
@@ -24,6 +25,12 @@ function isPersonal(path) {
     return path === "/cart" || path === "/checkout";
 }
 
+/** Fills the bodies with markup, so that compression saves a plausible share of a page. */
+const FILLER = Array.from({ length: 100 }, (_, i) => {
+    const id = hash("sha256", String(i));
+    return `<li class="product"><a href="/product/${i}"><img loading="lazy" src="/img/${id}.avif"></a></li>\n`;
+}).join("");
+
 const [name, port] = process.argv.slice(2);
 
 const server = createServer((request, response) => {
@@ -31,7 +38,7 @@ const server = createServer((request, response) => {
     const headers = { "content-type": type, "content-length": bytes, "cache-control": cache };
     const respond = () => {
         response.writeHead(200, tag === undefined ? headers : { ...headers, "cache-tag": tag });
-        response.end(Buffer.alloc(bytes, "x"));
+        response.end(Buffer.alloc(bytes, FILLER));
     };
     setTimeout(respond, ms * (0.6 + Math.random()));
 });

@@ -48,10 +48,14 @@ export class Visitors {
         this.#edges = ports.map((port) => ({ port, avoidUntil: 0 }));
     }
 
+    /** Starts the traffic, or changes its rate. */
     begin(requestsPerSecond) {
-        const perTick = (requestsPerSecond * TICK_MS) / 1000;
+        let due = 0;
+        clearInterval(this.#timer);
         this.#timer = setInterval(() => {
-            for (let i = 0; i < perTick && this.#inProgress < MAX_IN_PROGRESS; i++) this.#send();
+            for (due += (requestsPerSecond * TICK_MS) / 1000; due >= 1; due--) {
+                if (this.#inProgress < MAX_IN_PROGRESS) this.#send();
+            }
         }, TICK_MS);
     }
 
@@ -90,6 +94,7 @@ export class Visitors {
         const headers = {
             host: HOST,
             accept: /^\/(img|api)\//.test(wanted.path) ? "*/*" : "text/html",
+            "accept-encoding": "gzip, br",
             "user-agent": "Mozilla/5.0",
             "x-forwarded-for": wanted.visitor,
             "x-forwarded-proto": "https",
