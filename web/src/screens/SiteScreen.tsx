@@ -372,7 +372,8 @@ function Lists({ traffic, by }: { traffic: SiteTraffic; by: Measure }) {
             </div>
             <p className="chips soft">
                 <i className="key hit" /> cache <i className="key origin" /> origin
-                <i className="key error" /> error <i className="key local" /> redirected or rejected
+                <i className="key error" /> error <i className="key local" /> redirected, rejected
+                or abandoned
                 <span className="end">
                     Click a row to see only its requests.{" "}
                     {traffic.estimated ? " The lists are estimated from a sample." : null}
