@@ -104,6 +104,8 @@ class CheckedApplication(Application):
     planted_page = None
     # The time that an edit may take to appear. With 0, the very next request must get the new page.
     edit_seconds = 0
+    # How the node describes the home page when it starts, before anybody has visited it.
+    home_page_summary = "Cached"
     # Whether any form, even a failed login, may be an edit and therefore makes the cached pages expire.
     forms_expire_pages = False
     # The ways to take a page down, if the class has the methods `publish` and `withdraw` (see wordpress.py).
@@ -137,6 +139,7 @@ class NpmApplication(CheckedApplication):
     form_page = "/contact"
     # A deployment does not pass through the node, so the node needs time to discover it.
     edit_seconds = 90
+    home_page_summary = "Not stored. No browser has confirmed"
 
     @classmethod
     def install(cls):

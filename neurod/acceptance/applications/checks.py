@@ -84,7 +84,7 @@ class Checks:
     def is_recognized(self):
         self.node.expect_output(f"Application  {self.application.name}")
         is_redirect = "Location" in anonymous_visitor().send("GET", "/").headers
-        self.node.expect_output("Home page    " + ("Redirects" if is_redirect else "Cached"))
+        self.node.expect_output("Home page    " + ("Redirects" if is_redirect else self.application.home_page_summary))
 
     def personal_pages_stay_private(self):
         self.application.sign_in(self.editor, PASSWORD)
