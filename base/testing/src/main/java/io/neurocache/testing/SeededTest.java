@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Test
+@Tag("seeded")
 @ExtendWith(SeededTest.Resolver.class)
 public @interface SeededTest {
     /** Injects the {@link Seeds} parameter into a test method. */
@@ -29,7 +31,8 @@ public @interface SeededTest {
                             context.getRequiredTestClass(),
                             context.getRequiredTestMethod(),
                             Long.getLong("explore.test.millis", 0));
-            return TestSize.omitsLongTests() ? all.sample() : all;
+            boolean isSample = TestSize.omitsLongTests() || Boolean.getBoolean("seeds.sample");
+            return isSample ? all.sample() : all;
         }
     }
 }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A normal build runs seeds 1, 2, 3 and so on, followed by the seeds listed for the test in
  *       the module's {@code src/test/regression-seeds.txt}. These seeds are fixed so that a build
  *       does not fail by chance on a bug unrelated to the change being tested. A build that leaves
- *       out the long tests runs only the first tenth of the consecutive seeds of a {@link
- *       SeededTest}.
+ *       out the long tests, or has {@code -Dseeds.sample=true}, runs only the first tenth of the
+ *       consecutive seeds of a {@link SeededTest}.
  *   <li>With {@code -Dseed=N}, only that seed is run, which is how a failure is reproduced.
  *   <li>The {@code .ci/explore} script tries random seeds for a given time and appends any failing
  *       seed to the module's regression list.
