@@ -53,7 +53,7 @@ jobs:
   test:
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
@@ -67,6 +67,7 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
+      - run: .ci/run integration
 
   # This job has permission to publish, so it runs no third-party actions. The runner provides Helm.
   release:

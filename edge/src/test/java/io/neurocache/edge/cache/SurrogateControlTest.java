@@ -82,6 +82,7 @@ class SurrogateControlTest {
                     max-age=0                         | Cache-Control: max-age=5          | no-freshness-no-validator
                     max-age=soon                      | Cache-Control: max-age=5          | no-freshness-no-validator
                     max-age=60; private               | Cache-Control: max-age=5          | private
+                    no-store; no-transform            | Cache-Control: max-age=5          | no-store
                     no-store, content="BigPipe/1.0"   | Cache-Control: max-age=5          | no-store
                     no-store                          | Cache-Control: must-understand    | no-store
                     no-store-remote, max-age=60       | Cache-Control: max-age=5          | no-store

@@ -108,7 +108,11 @@ final class RedirectFields {
     private static Fields cachingHeaders(Fields target, boolean isAnonymous, long maxTtlSeconds) {
         boolean inherits =
                 isAnonymous && maxTtlSeconds > 0 && lifetimeSeconds(target) <= maxTtlSeconds;
-        List<String> directives = new ArrayList<>(Tokens.list(target, CACHE_CONTROL));
+        List<String> directives = new ArrayList<>();
+        for (String element : Tokens.list(target, CACHE_CONTROL)) {
+            directives.add(element);
+            directives.addAll(CacheControl.hiddenRestrictions(element));
+        }
         directives.removeIf(each ->
                 !RESTRICTION.matcher(each).matches()
                         && !(inherits && LIFETIME.matcher(each).matches()));

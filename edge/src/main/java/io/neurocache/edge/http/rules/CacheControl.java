@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,6 +174,24 @@ public final class CacheControl {
     }
 
     /**
+     * Returns the words {@code private}, {@code no-store} and {@code no-cache} that a mistake hides
+     * in one element of a list of directives, as in {@code public; no-store} or {@code 'private'}.
+     */
+    public static List<String> hiddenRestrictions(String element) {
+        Directive first = Directive.parse(element);
+        // An apostrophe is valid in a name, but only ever stands for a quotation mark.
+        if (!first.malformed && !first.name.contains("'")) {
+            return List.of();
+        }
+        return RESTRICTION
+                .matcher(element)
+                .results()
+                .filter(word -> word.start() > 0 || word.end() < first.name.length())
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    /**
      * Returns whether the given lowercase name belongs to a response directive that needs no
      * argument.
      */
@@ -232,7 +250,7 @@ public final class CacheControl {
         for (String element : Tokens.list(fields, CDN_CACHE_CONTROL)) {
             if (valid == null
                     ? RESTRICTION.matcher(element).find()
-                    : Directive.parseAll(element).size() > 1) {
+                    : !hiddenRestrictions(element).isEmpty()) {
                 return Directives.of(List.of("no-store"));
             }
         }
@@ -282,25 +300,7 @@ public final class CacheControl {
      * @param malformed whether the name is followed by something other than a valid argument
      */
     private record Directive(String name, String argument, boolean malformed) {
-        /**
-         * Returns the directive with which a list element starts. If that is malformed, it is
-         * followed by any restrictions in the rest, as in {@code public; no-store}.
-         */
-        static List<Directive> parseAll(String element) {
-            Directive first = parse(element);
-            if (!first.malformed) {
-                return List.of(first);
-            }
-            Stream<Directive> others =
-                    RESTRICTION
-                            .matcher(element)
-                            .results()
-                            .filter(word -> word.start() > 0)
-                            .map(word -> parse(word.group()));
-            return Stream.concat(Stream.of(first), others).toList();
-        }
-
-        private static Directive parse(String element) {
+        static Directive parse(String element) {
             int end = Tokens.tokenEnd(element, 0);
             String name = Tokens.lower(element.substring(0, end));
             if (end == element.length()) {
@@ -347,7 +347,10 @@ public final class CacheControl {
 
         static Directives of(List<String> elements) {
             List<Directive> list = new ArrayList<>(2);
-            elements.forEach(element -> list.addAll(Directive.parseAll(element)));
+            for (String element : elements) {
+                list.add(Directive.parse(element));
+                hiddenRestrictions(element).forEach(word -> list.add(Directive.parse(word)));
+            }
             return new Directives(list);
         }
 

@@ -44,7 +44,9 @@ public final class SurrogateControl {
             String target = semicolon < 0 ? "" : Tokens.trim(directive.substring(semicolon + 1));
             if (target.equals(DEVICE)) {
                 targeted.addAll(translate(Tokens.trim(directive.substring(0, semicolon))));
-            } else if (!Tokens.isToken(target) || CacheControl.isFlag(target)) {
+            } else if (!Tokens.isToken(target)
+                    || CacheControl.isFlag(target)
+                    || target.startsWith("no-")) {
                 // In "max-age=60; private", the semicolon is a mistake rather than a target.
                 // The directive is then malformed, which CacheControl treats conservatively.
                 general.addAll(translate(directive));

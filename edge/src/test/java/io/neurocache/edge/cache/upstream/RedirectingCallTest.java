@@ -142,6 +142,17 @@ class RedirectingCallTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"no-store", "no-transform, public; no-store"})
+    void theStoresRestrictionApplies(String directives) throws IOException {
+        file.fields = "Cache-Control: " + directives + "\r\n";
+        try (VirtualEdge edge = start()) {
+            edge.visitTwice("/a");
+            file.version = 2;
+            assertThat(edge.begin("/a").bytes().body()).isEqualTo(FileOrigin.bytes(2, 0, 100));
+        }
+    }
+
     @Test
     void errorsOfTheStoreAreNotCached() throws IOException {
         registryFields = "Cache-Control: max-age=3600\r\n";

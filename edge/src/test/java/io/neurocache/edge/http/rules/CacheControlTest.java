@@ -34,6 +34,8 @@ class CacheControlTest {
                 "max-age=60, must-revalidate; private",
                 "max-age=60, no-transform no-store",
                 "public;No-Cache",
+                "b'private'",
+                "'max-age=60, no-store'",
                 "a=\"unclosed, private"
             })
     void aRestrictionAppliesAfterAWrongSeparator(String value) {
