@@ -2,7 +2,6 @@ package io.neurocache.neuroctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.base.Quantities;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import io.neurocache.neuroctl.command.Settings;
@@ -27,14 +26,6 @@ class SettingsTest {
         assertEquals(
                 Duration.ofSeconds(2), timeout(environment, "snapshot", "save", "--timeout", "2s"));
         assertEquals(Duration.ofSeconds(9), timeout(environment, "snapshot", "save"));
-    }
-
-    @Test
-    void everyDefaultTimeoutMeansTheSameAsWhenItIsTyped() throws IOException {
-        for (String text : Commands.all().map(Commands::timeout).toList()) {
-            Settings settings = new Settings(new GlobalOptions(), Map.of(), text);
-            assertEquals(Quantities.parseDuration(text), settings.timeout());
-        }
     }
 
     private static Duration timeout(Map<String, String> environment, String... args)

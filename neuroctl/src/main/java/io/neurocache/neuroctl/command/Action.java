@@ -37,7 +37,7 @@ public interface Action {
     /** Overrides the default value of {@code --timeout} for a command. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface Timeout {
-        /** Returns the timeout in seconds or minutes, such as "30s" or "2m". */
+        /** Returns the timeout as a duration such as "30s". */
         String value();
     }
 

@@ -97,7 +97,7 @@ public final class Settings {
     /**
      * Resolves the settings for one command.
      *
-     * @param timeout the command's default timeout in seconds or minutes, such as "5s" or "2m"
+     * @param timeout the command's default timeout, such as "5s"
      * @throws CommandException if the saved login cannot be read
      */
     public Settings(GlobalOptions options, Map<String, String> environment, String timeout)
@@ -392,10 +392,6 @@ public final class Settings {
      */
     public Duration timeout() throws CommandException {
         String text = value(Key.TIMEOUT).text();
-        if (text.equals(this.timeout)) {
-            // Quantities needs BigDecimal, whose initialization takes a tenth of a command's time.
-            return Duration.parse("PT" + text);
-        }
         try {
             Duration timeout =
                     Quantities.parseDuration(text.matches("[\\d.]+") ? text + "s" : text);
