@@ -378,7 +378,7 @@ public final class Daemon {
         LOG.info("ready on http://{} and https://{}", shown, shown);
         var greeting =
                 new Greeting(
-                        settings.id(), node.edge, node.operators, settings.origins(), System.out);
+                        settings.id(), node.edge, node.operators, reloader.origins(), System.out);
         if (!reloader.isOpen()) {
             LOG.info("not serving any sites until the cluster's configuration is active");
         }

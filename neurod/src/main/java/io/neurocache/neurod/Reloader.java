@@ -197,6 +197,10 @@ final class Reloader {
     /**
      * Returns the cluster's current configuration. If the node has been started with new site
      * arguments and has no peers, they are first applied as a new version.
+     *
+     * <p>A node that had nothing on disk to merge them with only records them. Its configuration
+     * comes from a snapshot, which does not say whether the arguments are new. They are usually
+     * older than its settings, and would bring back an origin or a listener that has been replaced.
      */
     private ClusterConfig.Version applyNewArguments() throws IOException, InterruptedException {
         ClusterConfig.Version current = node.clusterConfig.current();
@@ -206,7 +210,7 @@ final class Reloader {
             return current;
         }
         String saved = current.number() > 0 ? current.text() : recorded;
-        if (isLone() && !saved.isEmpty()) {
+        if (isLone() && arguments.merge() != null && !saved.isEmpty()) {
             // The previous arguments become the first version, so that a rollback can reach them.
             current = current.number() > 0 ? current : apply(saved, current);
             try {
@@ -632,6 +636,11 @@ final class Reloader {
         node.metrics.health().reloadFailed(errors.getFirst());
         node.events.bus().publish(new EventBody.Reload(false, "", errors.getFirst()));
         node.operators.reloads().failed(errors);
+    }
+
+    /** Returns the active configuration. */
+    Origins origins() {
+        return origins;
     }
 
     boolean isOpen() {

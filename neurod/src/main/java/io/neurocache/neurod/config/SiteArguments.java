@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The arguments are the node's configuration until another version is applied. The data
  * directory records them, so that a restart with the same arguments changes nothing. On a lone
  * node, different arguments are merged into the configuration; see {@link ArgumentMerger}. They
- * never change the shared configuration of a cluster.
+ * never change the shared configuration of a cluster, nor one that has just been restored.
  *
  * @param text an equivalent origins.yaml, or an empty string if there are no site arguments
  * @param listeners the listeners that the arguments ask for

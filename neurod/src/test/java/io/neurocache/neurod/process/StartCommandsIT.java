@@ -125,6 +125,34 @@ class StartCommandsIT {
 
     @Test
     @Tag("long")
+    void theUsualCommandDoesNotChangeARestoredConfiguration() throws Exception {
+        Path old = data;
+        Path restored = folder.resolve("restored");
+        String backup = folder.resolve("backup.snap").toString();
+        String moved = "127.0.0.1:" + origin.getAddress().getPort();
+        // The command names a folder, which the operator has since replaced with an application.
+        run(
+                FOLDER,
+                node -> {
+                    node.neuroctl(old, 0, "site", "set", "origin=" + moved);
+                    node.neuroctl(old, 0, "site", "set", "ttl=1h");
+                    node.neuroctl(old, 0, "snapshot", "save", backup);
+                    node.neuroctl(old, 0, "snapshot", "restore", backup, "--data-dir=" + restored);
+                });
+        data = restored;
+
+        for (int start = 0; start < 2; start++) {
+            try (NeurodProcess node = NeurodProcess.start(data, arguments(FOLDER, 0))) {
+                node.await(() -> node.log().contains("Home page"), "the greeting");
+                assertThat(node.log()).containsPattern("Site +\\S+ from \\S*" + moved);
+                assertThat(configuration()).contains(moved, "ttl: 1h");
+                node.stop();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aFolderCanComeFirstAndBeRestored() throws Exception {
         run(FOLDER);
         run(GENERIC, set("--unset", "preset"));
