@@ -153,9 +153,12 @@ public final class AccessControl {
             return new Denial(403, message, Fields.EMPTY);
         }
 
-        /** Returns a denial that tells the client which scope it needs (RFC 6750 §3.1). */
         private static Denial forbidden(Scope needed) {
-            String scope = needed.name().toLowerCase(Locale.ROOT);
+            return forbidden(needed.name().toLowerCase(Locale.ROOT));
+        }
+
+        /** Returns a denial that tells the client which scope it needs (RFC 6750 §3.1). */
+        private static Denial forbidden(String scope) {
             String message = "This request requires a token with the scope " + scope + ".";
             String error = ", error=\"insufficient_scope\", scope=\"" + scope + "\"";
             return new Denial(403, message, Fields.of("WWW-Authenticate", CHALLENGE + error));
@@ -246,11 +249,19 @@ public final class AccessControl {
                             CacheKey.isPage(key)
                                     ? check(LoopbackRight.PURGE, asBearer)
                                     : check(Scope.PURGE, asBearer);
-                    default -> check(Scope.ADMIN, asBearer);
+                    default -> checkUpload(asBearer);
                 };
         return Denial.UNAUTHORIZED.equals(denial) && !isFromBrowser(request)
                 ? Denial.NO_TOKEN_OR_PASSWORD
                 : denial;
+    }
+
+    /** An admin token may upload too, but a denial asks for the narrowest scope that suffices. */
+    private @Nullable Denial checkUpload(RequestHead request) {
+        @Nullable Denial denial = check(Scope.ADMIN, request);
+        boolean lacksScope =
+                denial != null && !isFromOtherSite(request) && scopeOf(request) != null;
+        return lacksScope ? Denial.forbidden("upload") : denial;
     }
 
     /**

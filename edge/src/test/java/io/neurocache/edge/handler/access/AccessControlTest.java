@@ -515,6 +515,18 @@ class AccessControlTest {
     }
 
     @Test
+    void aRefusedUploadNamesTheScopeUpload() {
+        for (Scope scope : List.of(Scope.READ, Scope.PURGE)) {
+            tokens.replaceShared(Map.of(SHA256_OF_SHARED, scope));
+            AccessControl.Denial denial =
+                    accessControl.checkObject(withPassword("PUT", SHARED), "a");
+            assertEquals(403, denial.status());
+            assertEquals("This request requires a token with the scope upload.", denial.message());
+            assertThat(denial.fields().first("WWW-Authenticate")).endsWith("scope=\"upload\"");
+        }
+    }
+
+    @Test
     void aTokenIsAPasswordOnlyForObjects() {
         assertNull(accessControl.checkObject(withPassword("PUT", TOKEN), "a"));
         assertEquals(
