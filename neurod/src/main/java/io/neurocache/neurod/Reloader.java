@@ -210,7 +210,12 @@ final class Reloader {
             return current;
         }
         String saved = current.number() > 0 ? current.text() : recorded;
-        if (isLone() && arguments.merge() != null && !saved.isEmpty()) {
+        boolean mayChange = isLone() && !saved.isEmpty();
+        if (mayChange && arguments.merge() == null) {
+            LOG.warn(
+                    "using the restored sites instead of those on the command line; change them"
+                            + " with neuroctl site set");
+        } else if (mayChange) {
             // The previous arguments become the first version, so that a rollback can reach them.
             current = current.number() > 0 ? current : apply(saved, current);
             try {

@@ -89,6 +89,16 @@ class LauncherIT {
     }
 
     @Test
+    void theAllocatorHasFixedThresholdsUnlessTheOperatorSetsThem() throws Exception {
+        Files.writeString(
+                Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"), "classes");
+        Files.writeString(
+                root.resolve("jdk/bin/java"),
+                "#!/bin/sh\necho $MALLOC_MMAP_THRESHOLD_ $MALLOC_TRIM_THRESHOLD_\n");
+        assertEquals("4194304 1\n", run(0, "neurod", Map.of("MALLOC_TRIM_THRESHOLD_", "1")));
+    }
+
+    @Test
     void theAotCacheDependsOnTheJarsAndTheJvmButNotOnFileTimes() throws Exception {
         Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
         Path libraries = Files.createDirectory(root.resolve("neurod.aot.native")).toRealPath();
