@@ -178,7 +178,10 @@ public final class CacheControl {
      * in one element of a list of directives, as in {@code public; no-store} or {@code 'private'}.
      */
     public static List<String> hiddenRestrictions(String element) {
-        Directive first = Directive.parse(element);
+        return hiddenRestrictions(element, Directive.parse(element));
+    }
+
+    private static List<String> hiddenRestrictions(String element, Directive first) {
         // An apostrophe is valid in a name, but only ever stands for a quotation mark.
         if (!first.malformed && !first.name.contains("'")) {
             return List.of();
@@ -348,8 +351,9 @@ public final class CacheControl {
         static Directives of(List<String> elements) {
             List<Directive> list = new ArrayList<>(2);
             for (String element : elements) {
-                list.add(Directive.parse(element));
-                hiddenRestrictions(element).forEach(word -> list.add(Directive.parse(word)));
+                Directive first = Directive.parse(element);
+                list.add(first);
+                hiddenRestrictions(element, first).forEach(word -> list.add(Directive.parse(word)));
             }
             return new Directives(list);
         }
