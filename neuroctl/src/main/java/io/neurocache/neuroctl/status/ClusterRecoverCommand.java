@@ -185,7 +185,7 @@ public final class ClusterRecoverCommand implements Action {
 
     private static List<Probe> probe(List<Reply.Member> members, Io io) throws IOException {
         List<Future<Probe>> probes = new ArrayList<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Reply.Member member : members) {
                 probes.add(threads.submit(() -> probe(member, io)));
             }

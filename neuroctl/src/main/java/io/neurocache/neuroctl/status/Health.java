@@ -165,7 +165,9 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
                 members.stream().map(Reply.Member::raft).collect(Collectors.toSet());
         List<Future<Node>> ofMembers = new ArrayList<>();
         List<Future<Node>> ofOthers = new ArrayList<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        // Virtual threads would leave their pollers in native code, for which the JVM waits 300 ms
+        // when it exits. There is at most one thread for each member and each endpoint.
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Reply.Member member : members) {
                 ofMembers.add(threads.submit(() -> query(member, io)));
             }
