@@ -238,7 +238,7 @@ public final class ActivePurges {
     }
 
     private Epoch onHost(long host, MemorySegment tags) {
-        return named(ANY_HOST, host).or(ofTags(tags, host));
+        return named(host, PurgedName.WHOLE_HOST).or(ofTags(tags, host));
     }
 
     private Epoch ofKey(long asOfIndex, String key) {
@@ -276,9 +276,7 @@ public final class ActivePurges {
     /** Returns the hash of the host in a key or prefix, unless the text ends within the host. */
     private static long hostOf(String name) {
         boolean hasHost = CacheKey.isPage(name) && SiteTags.hostEnd(name) < name.length();
-        // The low bit keeps a forged host from hashing to ANY_HOST, with which a purge of its pages
-        // could reach uploads. Unlike pages, they cannot be fetched again.
-        return hasHost ? (SiteTags.hashOfHost(name) | 1) : ANY_HOST;
+        return hasHost ? SiteTags.hashOfHost(name) : ANY_HOST;
     }
 
     private Epoch ofTags(MemorySegment tags, long host) {

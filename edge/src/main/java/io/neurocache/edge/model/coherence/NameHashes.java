@@ -13,6 +13,9 @@ import java.util.Collection;
  * FNV-1a followed by a mixing step, because plain FNV hashes of short names have similar high bits.
  */
 public final class NameHashes {
+    /** A value that is not the hash of any tag. */
+    static final long NO_TAG = 0;
+
     private static final long OFFSET = 0xcbf29ce484222325L;
     private static final long PRIME = 0x100000001b3L;
     private static final long KEY_SALT = 0x9e3779b97f4a7c15L;
@@ -21,7 +24,7 @@ public final class NameHashes {
 
     /** Returns the hash of a cache tag. */
     public static long tag(String tag) {
-        return Hashes.mix(fnv(OFFSET, tag, 0));
+        return endTag(beginTag(tag));
     }
 
     /** Returns the hashes of the given tags in iteration order. */
@@ -45,6 +48,12 @@ public final class NameHashes {
     /** Returns the hash state after the first characters of a tag. */
     static long beginTag(String start) {
         return fnv(OFFSET, start, 0);
+    }
+
+    /** Returns the hash of a tag, given the state after its last character. */
+    static long endTag(long state) {
+        long hash = Hashes.mix(state);
+        return hash == NO_TAG ? NO_TAG + 1 : hash;
     }
 
     /** Returns the hash of a purged prefix, which must not include a scheme. */

@@ -1,6 +1,5 @@
 package io.neurocache.edge.model.coherence;
 
-import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
@@ -76,6 +75,9 @@ public final class SiteTags {
     /** Returns the hashes of a purged name, which may also be an ordinary tag. */
     static PurgedName hash(String name) {
         int comma = isOne(name) ? name.indexOf(',') : -1;
+        if (comma < 0 && name.startsWith(HOST)) {
+            return new PurgedName(NameHashes.tag(name), PurgedName.WHOLE_HOST);
+        }
         long host = comma < 0 ? PurgedName.ANY_HOST : NameHashes.tag(name.substring(0, comma));
         return new PurgedName(host, NameHashes.tag(name.substring(comma + 1)));
     }
@@ -119,6 +121,6 @@ public final class SiteTags {
         for (int i = start; i < end; i++) {
             hash = NameHashes.next(hash, text.charAt(i));
         }
-        return Hashes.mix(hash);
+        return NameHashes.endTag(hash);
     }
 }

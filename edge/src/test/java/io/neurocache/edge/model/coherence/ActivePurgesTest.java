@@ -64,6 +64,22 @@ class ActivePurgesTest {
     }
 
     @Test
+    void aHostThatIsForgedToCollideDoesNotPurgeAnUpload() {
+        String likeUpload = SiteTags.ofHost("0\11\0044\4\3\35\16\17\1\23\7\26\6.a.example");
+        String likeNoHost = SiteTags.ofHost("0\6x\35\7\3\4x35\21\16\376\10.a.example");
+        assertEquals(NameHashes.key("upload"), NameHashes.tag(likeUpload));
+        assertEquals(0, NameHashes.beginTag(likeNoHost));
+
+        table.apply(4, new Purge(Target.KEYS, List.of("other"), true), 0);
+        table.apply(5, new Purge(Target.TAGS, List.of(likeUpload), false), 0);
+        assertEquals(CURRENT, table.verdict(3, "upload", tags()));
+
+        String tagOnHost = SiteTags.withTag(likeNoHost, "t");
+        table.apply(6, new Purge(Target.TAGS, List.of(tagOnHost), false), 0);
+        assertEquals(CURRENT, table.verdict(3, "upload", tags("t")));
+    }
+
+    @Test
     void aHardPurgeOfKeysIsNotInTheTable() {
         table.apply(5, purge(Target.KEYS, false), 0);
 
