@@ -213,7 +213,7 @@ final class Reloader {
         boolean mayChange = isLone() && !saved.isEmpty();
         if (mayChange && arguments.merge() == null) {
             LOG.warn(
-                    "using the restored sites instead of those on the command line; change them"
+                    "using the saved sites instead of those on the command line; change them"
                             + " with neuroctl site set");
         } else if (mayChange) {
             // The previous arguments become the first version, so that a rollback can reach them.

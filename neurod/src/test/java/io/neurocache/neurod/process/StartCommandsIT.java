@@ -146,7 +146,7 @@ class StartCommandsIT {
                 node.await(() -> node.log().contains("Home page"), "the greeting");
                 assertThat(node.log()).containsPattern("Site +\\S+ from \\S*" + moved);
                 assertThat(configuration()).contains(moved, "ttl: 1h");
-                assertThat(node.log().contains("using the restored sites")).isEqualTo(start == 0);
+                assertThat(node.log().contains("using the saved sites")).isEqualTo(start == 0);
                 node.stop();
             }
         }
