@@ -106,14 +106,15 @@ public record Freshness(
             return compareTo(other) >= 0 ? this : other;
         }
 
-        private static PurgeState of(int flags) {
-            if ((flags & WITHDRAWN_BIT) != 0) {
-                return WITHDRAWN;
-            }
-            if ((flags & INVALIDATED_BIT) != 0) {
-                return INVALIDATED;
-            }
-            return (flags & SOFT_PURGED_BIT) != 0 ? SOFT_PURGED : NONE;
+        /** Returns null if no state has these bits. */
+        private static @Nullable PurgeState of(int flags) {
+            return switch (flags & WITHDRAWN.bits) {
+                case 0 -> NONE;
+                case SOFT_PURGED_BIT -> SOFT_PURGED;
+                case SOFT_PURGED_BIT | INVALIDATED_BIT -> INVALIDATED;
+                case SOFT_PURGED_BIT | INVALIDATED_BIT | WITHDRAWN_BIT -> WITHDRAWN;
+                default -> null;
+            };
         }
     }
 
@@ -719,7 +720,8 @@ public record Freshness(
         }
         int flags = bytes.get(ValueLayout.JAVA_BYTE, at + 5 * Long.BYTES);
         Source source = Source.of(bytes.get(ValueLayout.JAVA_BYTE, at + 5 * Long.BYTES + 1));
-        if (source == null || (flags & ~KNOWN_BITS) != 0) {
+        PurgeState purgeState = PurgeState.of(flags);
+        if (source == null || purgeState == null || (flags & ~KNOWN_BITS) != 0) {
             return null;
         }
         try {
@@ -732,7 +734,7 @@ public record Freshness(
                     bytes.get(LONG, at + 4 * Long.BYTES),
                     (flags & ALWAYS_VALIDATE_BIT) != 0,
                     (flags & STALE_FORBIDDEN_BIT) != 0,
-                    PurgeState.of(flags),
+                    purgeState,
                     (flags & OWN_WINDOW_BIT) != 0,
                     source);
         } catch (IllegalArgumentException negative) {

@@ -306,6 +306,14 @@ class Rfc9111FreshnessTest {
         assertNull(read(negativeAge.put(41, (byte) 'e')));
     }
 
+    @Test
+    void purgeBitsThatNoStateHasGiveNull() {
+        ByteBuffer bytes = ByteBuffer.allocate(Freshness.ENCODED_BYTES).put(41, (byte) 'e');
+        assertTrue(read(bytes.put(40, (byte) 12)).isInvalidated());
+        assertNull(read(bytes.put(40, (byte) 8)));
+        assertNull(read(bytes.put(40, (byte) 36)));
+    }
+
     private static @Nullable Freshness read(ByteBuffer bytes) {
         return Freshness.readFrom(MemorySegment.ofBuffer(bytes), 0);
     }
