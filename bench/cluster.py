@@ -43,9 +43,9 @@ TRANSPORTS = {"http3": "HTTP/3", "tcp": "TCP"}
 STEPS = {"miss": 0, "first at another node": -1, "second": -1, "third": -1}
 
 
-def neurocache(servers, name="NeuroCache", neurod=NEUROD, options=(), cache_size="1g"):
+def neurocache(servers, name="NeuroCache", neurod=NEUROD, options=(), cache_size="1g", setting=""):
     nodes = [server.node(*options, "--slab-size", cache_size, "--limit=io-threads=1",
-                         origins=sites.origins(server), neurod=neurod) for server in servers]
+                         origins=sites.origins(server, setting), neurod=neurod) for server in servers]
     form_cluster(nodes)
     for server, node in zip(servers, nodes):
         server.name = name

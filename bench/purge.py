@@ -77,7 +77,9 @@ def run(options, cleanup):
     sites.run_nginx(sites.Server(cleanup, work, sites.ORIGIN_PORT, sites.ALL_CORES), f"""
         access_log off; default_type image/jpeg;
         server {{ listen {sites.ORIGIN_PORT}; expires 1d; add_header Cache-Tag $arg_tag; return 200 $request_id; }}""")
-    nodes = cluster.start(cluster.neurocache, cleanup, work, range(8400, 8403), sites.ALL_CORES)
+    # A checked hit would get a new body from the origin, and look like a miss.
+    setup = partial(cluster.neurocache, setting="check-hits: off")
+    nodes = cluster.start(setup, cleanup, work, range(8400, 8403), sites.ALL_CORES)
     visitors = [cleanup.enter_context(visitor(node)) for node in nodes]
     sites.print_head("purge", ["time until it is confirmed"])
     for kind in ("key", "tag"):

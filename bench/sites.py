@@ -273,13 +273,14 @@ def origin(server):
         }}""")
 
 
-def origins(server):
+def origins(server, setting=""):
     return f"""
         sites:
           - hosts: localhost
             origin: http://127.0.0.1:{ORIGIN_PORT}
             cert: {server.work}/cert.pem
             key: {server.work}/key.pem
+            {setting}
             routes: [{{ path: "/off/**", cache: off }}]
         listen: [{{ https: "0.0.0.0:{server.port}" }}]"""
 
