@@ -410,8 +410,8 @@ class RemediesSlowIT {
                 site(Reason.NOT_ADMITTED)
                         .answering(_ -> page(LARGE, FRESH))
                         .provokedBy(site -> {
-                            fill(site, 3);
-                            site.visit();
+                            fill(site, 2);
+                            site.await(() -> rejectsANewPage(site), "every new page is admitted");
                         })
                         .byHand(enlarge),
                 site(Reason.EVICTED)
@@ -441,6 +441,14 @@ class RemediesSlowIT {
         for (int i = 0; i < 14 * times; i++) {
             site.get("/other" + i % 14, BROWSER);
         }
+    }
+
+    /** The policy admits some new pages, because it compares them with a random sample. */
+    private static boolean rejectsANewPage(RemedyCase site) throws Exception {
+        fill(site, 1);
+        site.target = "/page" + site.responses.get();
+        site.visit();
+        return site.explain().text().contains(Reason.NOT_ADMITTED.explanation());
     }
 
     private static void visitDuringDownloads(RemedyCase site) throws Exception {
