@@ -35,7 +35,7 @@ record ExplainedForecast(
         long millis = seconds < 1 ? Math.round(seconds * 1_000) : Math.round(seconds) * 1_000;
         return String.format(
                 Locale.ROOT,
-                "The chance of a visit within the object's lifetime of %s is %s.",
+                "The chance of a visit in the next %s is %s.",
                 Diagnosis.duration(millis),
                 percent(forecast.chance()));
     }

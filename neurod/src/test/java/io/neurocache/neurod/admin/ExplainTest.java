@@ -645,7 +645,7 @@ class ExplainTest {
             assertThat(text)
                     .contains(
                             """
-                            The chance of a visit within the object's lifetime of 10 min is 25 %.
+                            The chance of a visit in the next 10 min is 25 %.
                             Not refreshed: that chance is below the minimum of 40 %.
                             """);
             String json = AdminJson.write(explanation.json());
