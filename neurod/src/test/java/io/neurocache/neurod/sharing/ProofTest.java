@@ -482,6 +482,18 @@ class ProofTest {
     }
 
     @Test
+    void guestsShareNoValueInAHeaderUnlessTheOperatorAcceptsIt() throws Exception {
+        start(GENERIC);
+        answer = _ -> page("X-Ref: 4f2@", "Text");
+        assertThat(get(6, "/p").stream().map(response -> response.headers().firstValue("X-Ref")))
+                .doesNotHaveDuplicates();
+
+        rig.close();
+        start(GENERIC + ", ignore-random: x-ref");
+        assertThat(EdgeRig.status(get(4, "/p").getLast())).contains("; hit");
+    }
+
+    @Test
     void aFileWithAQueryIsStillCached() throws Exception {
         start(GENERIC);
         answer = _ -> response(200, FakeOrigin.lines("Content-Type: text/css", OLD), "a{}");
@@ -532,6 +544,18 @@ class ProofTest {
         assertThat(status(FROM_OWN_PAGE)).doesNotContain("; hit");
         visit(1, FROM_OWN_PAGE);
         assertThat(status(FROM_OWN_PAGE)).contains("; hit");
+    }
+
+    @Test
+    void pagesOfASiblingHostGetHitsButConfirmNothingForTheSitesOwn() throws Exception {
+        String[] fromSibling = {"Sec-Fetch-Site", "same-site"};
+        start("");
+        answer =
+                request ->
+                        response(200, IMAGE, request.field("Referer") == null ? "block" : "photo");
+        visit(2, fromSibling);
+        assertThat(status(fromSibling)).contains("; hit");
+        assertThat(visit(3, FROM_OWN_PAGE)).containsOnly("photo");
     }
 
     @ParameterizedTest

@@ -35,11 +35,11 @@ final class Application {
      */
     static final String PROVOKE = "X-Provoke";
 
-    /** The response header that carries the mark. */
-    static final String MARK = "X-Mark";
+    /** The response header that carries the mark. A proof does not compare trace IDs. */
+    static final String MARK = "X-Mark-Trace-Id";
 
     /** The response header that is different in every response. */
-    static final String SERIAL = "X-Serial";
+    static final String SERIAL = "X-Serial-Trace-Id";
 
     static final String OFFICE_ADDRESS = "198.51.100.7";
 

@@ -129,8 +129,8 @@ enum PrivacyBug implements SimulatedBug {
             Site.GENERIC,
             94,
             "edge/cache/inspection/Proof.java",
-            "if ([same != null && same.isReaders()])",
-            "true"),
+            "Witness witness = [witnessOf(key, answer)]",
+            "Witness.READER"),
     NUMBERS_ARE_HARMLESS(
             Site.GENERIC,
             94,
@@ -144,7 +144,7 @@ enum PrivacyBug implements SimulatedBug {
                     "edge/cache/inspection/Inspection.java",
                     "isWhole && [Browsers.haveSent(sent)]",
                     "true"),
-            new Place("edge/cache/inspection/Proof.java", "[same.isReaders()]", "true")),
+            new Place("edge/cache/inspection/Proof.java", "[last.witness()]", "Witness.READER")),
     FORM_LOSES_ITS_COOKIE(
             Site.GENERIC,
             210,

@@ -2,11 +2,15 @@ package io.neurocache.edge.cache.audit;
 
 import io.neurocache.edge.cache.inspection.PageText;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.model.config.PrecedingText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Three hashes of a response's status, redirect target and decoded body, by which responses are
@@ -18,6 +22,7 @@ import java.util.List;
  */
 public record PageVersion(int status, long exact, long stable, long content) {
     private static final int MAX_DECODED_BYTES = 4 << 20;
+    private static final Pattern SINGLE_VALUE = Pattern.compile("[\\w+/=.%-]++");
 
     /**
      * Hashes a response, in time proportional to its decoded size.
@@ -33,14 +38,26 @@ public record PageVersion(int status, long exact, long stable, long content) {
         Fields fields = response.head().fields();
         String start = status + " " + fields.all("Location") + " ";
         String body = new String(response.decode(MAX_DECODED_BYTES), StandardCharsets.ISO_8859_1);
-        // A copy has lost the cookies, so they must not count in the origin's response either.
-        Fields kept = fields.without(line -> line.isNamed("Set-Cookie"));
+        Fields kept = fields.without(line -> !explainsBody(line) && !isToken(line));
         String stable = new PageText(body, kept, accepted, nowMillis).stable();
         return new PageVersion(
                 status,
                 PageText.hash(start + body),
                 PageText.hash(start + stable),
                 PageText.hash(start + Widgets.remove(stable)));
+    }
+
+    /** Returns whether a header gives the page's current time or its nonce. */
+    private static boolean explainsBody(Field line) {
+        return line.isNamed("Date")
+                || Tokens.lower(line.name()).startsWith("content-security-policy");
+    }
+
+    /** Only tokens are compared, because a copy has lost its cookies and some other headers. */
+    private static boolean isToken(Field line) {
+        return SINGLE_VALUE.matcher(line.value()).matches()
+                && !line.isNamed("Set-Cookie")
+                && Credentials.isCredential(line);
     }
 
     /** Returns whether the origin denied access to the page. */

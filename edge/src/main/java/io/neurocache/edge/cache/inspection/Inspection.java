@@ -24,6 +24,7 @@ import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.http.rules.Witness;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Purpose;
 import io.neurocache.edge.model.insight.PageProblems;
@@ -296,7 +297,7 @@ final class Inspection {
             return null;
         }
         if (!isWhole || !needsBody()) {
-            history.visitorGot(key, /* isReader= */ true, unread());
+            history.visitorGot(key, Witness.READER, unread());
             return null;
         }
         label = null;
@@ -444,10 +445,10 @@ final class Inspection {
                 && (route.isObserved() || history.setsAside(key, sample.render()))) {
             return;
         }
-        boolean isReader =
-                !(sample.render() instanceof Exact)
-                        || Browsers.isReader(
-                                request.head().fields(), request.key(), received.fields());
+        Witness witness =
+                sample.render() instanceof Exact
+                        ? Witness.of(request.head().fields(), request.key(), received.fields())
+                        : Witness.READER;
         // In observe mode, a visitor's response stands in for the answer to the node's own request.
         Render before = history.lastRender(key);
         if (route.isObserved()
@@ -457,7 +458,7 @@ final class Inspection {
                 && history.verdict(key).equals(Label.NONE)) {
             var _ = history.reject(key, sample);
         } else {
-            history.visitorGot(key, isReader, sample);
+            history.visitorGot(key, witness, sample);
         }
     }
 

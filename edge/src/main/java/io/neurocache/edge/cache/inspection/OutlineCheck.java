@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.upstream.StaleCopy;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.http.rules.Witness;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Purpose;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ record OutlineCheck(RenderHistory history, CallWrapper.Request request, Route ro
     Label judge(String key, Sample sample, Outline outline) {
         Render reference = history.lastRender(key);
         if (outline.matches(reference) || resemblesCopy(outline, reference)) {
-            history.accept(key, /* isReaders= */ true, outline);
+            history.accept(key, Witness.READER, outline);
             return Label.NONE;
         }
         return history.reject(key, sample);

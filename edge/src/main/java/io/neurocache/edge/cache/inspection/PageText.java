@@ -4,15 +4,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Cookies;
-import io.neurocache.edge.http.Credentials;
-import io.neurocache.edge.http.Field;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.model.config.PrecedingText;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,8 +33,8 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>A value that the response also sets in a cookie is the guest's session, so it always counts,
- * unless that cookie is a CSRF token. The text ends with the headers that may carry a session or a
- * token, because the readers of a copy would share or lack those too.
+ * unless that cookie is a CSRF token. The text ends with the headers, apart from those that are
+ * known to be harmless, because the readers of a copy would share any session in them.
  *
  * <p>Instances are immutable. Creating one takes time in proportion to the length of the page.
  */
@@ -73,15 +74,25 @@ public final class PageText {
                             + "|%3d|&#0?61;|&#x3d;|\\\\{1,3}u003d)");
 
     private static final Pattern CSRF_NAME = Pattern.compile("(?i)[cx]srf");
-    private static final Pattern SECRET_NAME = Pattern.compile("(?i)[cx]srf|sess|token");
-    private static final Pattern SINGLE_VALUE = Pattern.compile("[\\w+/=.%-]++");
+    private static final Pattern SECRET_NAME = Pattern.compile("(?i)[cx]srf|sess|token|auth|user");
 
-    /** These identify a response or a hop, like the headers that are harmless in a request. */
-    private static final Pattern RESPONSE_ID =
+    /**
+     * The response headers that may differ, besides those that are harmless in a request. They
+     * describe a response's transfer, age and cost, or identify it and the servers on its way.
+     */
+    private static final Pattern HARMLESS_NAME =
             Pattern.compile(
-                    "(?i)ETag|CF-Ray|Akamai-GRN|X-Amz-Id-2|X-(?:Served|Seen)-By|X-Platform-Server"
-                            + "|(?:X-)?Trace(?:response)?|SPRequestGuid|.*(?:req|trans|transaction"
-                            + "|unique|context|apigw|upload|rndr|eagle)-?id");
+                    """
+                    Accept-Ranges | Alt-Svc | Vary | (Content|Repr)-(Digest|Encoding|Length|MD5|Range)
+                    | Age | Date | ETag | Last-Modified | Surrogate-.* | .*Cache.*
+                    | Content-Security-Policy.* | NEL | Report-To | Reporting-Endpoints
+                    | .*(Duration|Elapsed|Latency|Time|Timing)(-Ms)? | .*Rate-?Limit.*
+                    | .*(Backend|Host|Instance|Node|Pod|Pop|Router|Server|Upstream)(-?Name|-Id)?
+                    | X-(Served|Seen)-By | CF-Ray | Akamai-GRN | X-Amz-Id-2 | X-Iinfo | X-MSEdge-Ref
+                    | (X-)?Trace(response)? | SPRequestGuid
+                    | .*(Req|Trans|Transaction|Unique|Context|Apigw|Upload|Rndr|Eagle|Vercel)-?Id
+                    """,
+                    Pattern.CASE_INSENSITIVE | Pattern.COMMENTS);
 
     private final List<String> sessions;
 
@@ -105,7 +116,7 @@ public final class PageText {
                         .filter(value -> value.length() >= MIN_UNIQUE_CHARS)
                         .limit(MAX_VALUES)
                         .toList();
-        String page = html + secrets(response);
+        String page = html + headers(response, accepted);
         text = withoutDurations(withoutValues(page, nonces(html, response), accepted));
         long date = HttpDate.parse(response, "Date", nowMillis);
         times =
@@ -115,25 +126,33 @@ public final class PageText {
                         this::isSession);
     }
 
-    private String secrets(Fields response) {
-        var lines = new StringBuilder();
+    /** Neither the order of the headers nor the case of their names counts. */
+    private String headers(Fields response, List<PrecedingText> accepted) {
+        List<String> lines = new ArrayList<>();
         response.forEach((name, value) -> {
-            if (!name.equalsIgnoreCase("Set-Cookie") && mayCarrySession(name, value)) {
-                lines.append('\n').append(name).append(": ").append(value);
+            if (!name.equalsIgnoreCase("Set-Cookie") && mayCarrySession(name, value, accepted)) {
+                lines.add('\n' + Tokens.lower(name) + ": " + value);
             }
         });
+        Collections.sort(lines);
         Cookies.setBy(response).stream()
                 .filter(pair -> CSRF_NAME.matcher(Cookies.name(pair)).find())
-                .forEach(pair -> lines.append('\n').append(pair));
-        return lines.toString();
+                .forEach(pair -> lines.add('\n' + pair));
+        return String.join("", lines);
     }
 
-    private boolean mayCarrySession(String name, String value) {
-        return SECRET_NAME.matcher(name).find()
-                || sessions.stream().anyMatch(value::contains)
-                || (SINGLE_VALUE.matcher(value).matches()
-                        && !RESPONSE_ID.matcher(name).matches()
-                        && Credentials.isCredential(new Field(name, value)));
+    private boolean mayCarrySession(String name, String value, List<PrecedingText> accepted) {
+        return sessions.stream().anyMatch(value::contains)
+                || (!isHarmless(name)
+                        && accepted.stream()
+                                .noneMatch(entry -> entry.words().equalsIgnoreCase(name)));
+    }
+
+    private static boolean isHarmless(String name) {
+        return !SECRET_NAME.matcher(name).find()
+                && (FieldKind.HOP_BY_HOP.includes(name)
+                        || FieldKind.HARMLESS.includes(name)
+                        || HARMLESS_NAME.matcher(name).matches());
     }
 
     private static List<String> nonces(String html, Fields response) {

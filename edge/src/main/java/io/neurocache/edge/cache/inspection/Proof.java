@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.upstream.CallWrapper;
 import io.neurocache.edge.cache.upstream.StaleCopy;
 import io.neurocache.edge.http.reasons.Reason;
 import io.neurocache.edge.http.rules.Label;
+import io.neurocache.edge.http.rules.Witness;
 import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -17,13 +18,6 @@ import org.jspecify.annotations.Nullable;
  * stored copy. It records the result in the history.
  */
 final class Proof {
-    /** Who has got the same bytes as the node. */
-    private enum Witness {
-        READER,
-        OTHER,
-        NOBODY
-    }
-
     private final RenderHistory history;
     private final Label ofPeer;
     private final CallWrapper.Request request;
@@ -67,27 +61,22 @@ final class Proof {
                 || answer.sharesCookieWith(firstRender)) {
             return history.reject(key, new Sample(answer, null, Label.of(Reason.SET_COOKIE)));
         }
-        history.accept(key, witness == Witness.READER, answer);
-        if (witness == Witness.OTHER) {
-            return ifProven.withProof(answer.proof()).asForeign();
-        }
-        if (sample.text() != null && isWarm()) {
+        history.accept(key, witness, answer);
+        if (witness == Witness.READER && sample.text() != null && isWarm()) {
             history.setWarmCopy(key, answer);
         }
-        return ifProven.withProof(answer.proof());
+        return ifProven.withProof(answer.proof()).confirmedBy(witness);
     }
 
     private Witness witnessOf(String key, Exact answer) {
         Reference last = history.reference(key);
-        Reference same = last != null && answer.matches(last.render()) ? last : null;
-        if (same != null && same.isReaders()) {
-            return Witness.READER;
-        }
+        Witness seen =
+                last != null && answer.matches(last.render()) ? last.witness() : Witness.NOBODY;
         Label ofCopy = labelOfCopy();
         if (answer.matches(Exact.of(ofCopy)) || answer.matches(firstRender)) {
-            return ofCopy.isForeign() ? Witness.OTHER : Witness.READER;
+            return seen.orCloser(ofCopy.witness());
         }
-        return same != null || ofPeer.isForeign() ? Witness.OTHER : Witness.NOBODY;
+        return ofPeer.isForeign() ? seen.orCloser(ofPeer.witness()) : seen;
     }
 
     /** A site that is kept warm cannot wait for a browser to open each page that has changed. */

@@ -5,9 +5,9 @@ import io.neurocache.edge.cache.fill.HintTable;
 import io.neurocache.edge.cache.inspection.Render.Exact;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.reasons.Reason;
-import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.Label.Difference;
+import io.neurocache.edge.http.rules.Witness;
 import io.neurocache.edge.model.environment.SteadyClock;
 import java.time.Duration;
 import java.util.Collection;
@@ -79,10 +79,10 @@ final class RenderHistory {
     /**
      * A render that a visitor got.
      *
-     * @param isReaders whether one of the site's {@linkplain Browsers#isReader readers} got it.
-     *     Every visitor counts as one if the response needs no proof.
+     * @param witness the closest visitor who got it. Every visitor counts as a reader if the
+     *     response needs no proof.
      */
-    record Reference(Render render, boolean isReaders) {}
+    record Reference(Render render, Witness witness) {}
 
     /** The recent history of a variant that cannot be stored at the moment. */
     private static final class Doubt {
@@ -138,11 +138,13 @@ final class RenderHistory {
                 : null;
     }
 
-    private void setReference(String key, Render render, boolean isReader) {
+    private void setReference(String key, Render render, Witness witness) {
         Reference last = reference(key);
-        boolean isReaders =
-                isReader || (last != null && last.isReaders && render.matches(last.render));
-        references.put(hash.applyAsLong(key), new Reference(render, isReaders), expiry());
+        Witness closest =
+                last != null && render.matches(last.render)
+                        ? witness.orCloser(last.witness)
+                        : witness;
+        references.put(hash.applyAsLong(key), new Reference(render, closest), expiry());
     }
 
     /** Returns the last stored render of a page that is kept warm, even after a purge. */
@@ -236,7 +238,7 @@ final class RenderHistory {
     }
 
     /** Records the response to a visitor's request. */
-    void visitorGot(String key, boolean isReader, Sample sample) {
+    void visitorGot(String key, Witness witness, Sample sample) {
         // Finding the differences takes a while, so it is done without the lock.
         Sample answer = pendingAnswer(key);
         Difference difference =
@@ -246,7 +248,7 @@ final class RenderHistory {
                                 && !answer.render.matches(sample.render)
                         ? Differences.between(answer.text, sample.text)
                         : Difference.UNKNOWN;
-        record(key, isReader, sample, difference);
+        record(key, witness, sample, difference);
     }
 
     private synchronized @Nullable Sample pendingAnswer(String key) {
@@ -255,18 +257,18 @@ final class RenderHistory {
     }
 
     private synchronized void record(
-            String key, boolean isReader, Sample sample, Difference difference) {
+            String key, Witness witness, Sample sample, Difference difference) {
         Doubt doubt = doubtAbout(key);
         if (sample.defect.equals(Label.NONE)) {
             Render before = lastRender(key);
-            setReference(key, sample.render, isReader);
+            setReference(key, sample.render, witness);
             if (doubt.answer != null) {
                 doubt.verdict =
                         compare(doubt, doubt.answer.render, sample, before).with(difference);
             } else if (!stillHolds(doubt.verdict, sample.render, before)) {
                 doubt.verdict = Label.NONE;
             }
-            if (isReader) {
+            if (witness != Witness.OTHER) {
                 doubt.readerGot(sample.render);
             }
         } else {
@@ -302,15 +304,15 @@ final class RenderHistory {
     }
 
     /** Records that the answer to the node's own request may be stored. */
-    synchronized void accept(String key, boolean isReaders, Render render) {
+    synchronized void accept(String key, Witness witness, Render render) {
         Doubt doubt = doubtAbout(key);
         doubt.answer = null;
         doubt.verdict = Label.NONE;
-        if (isReaders) {
+        if (witness != Witness.OTHER) {
             doubt.refuted = null;
         }
         save(key, doubt);
-        setReference(key, render, isReaders);
+        setReference(key, render, witness);
     }
 
     /** Records that the answer to the node's own request is not stored, and returns why. */

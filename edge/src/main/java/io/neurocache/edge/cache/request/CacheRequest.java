@@ -17,9 +17,9 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.http.rules.Browsers;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Label;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
@@ -27,6 +27,7 @@ import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.http.rules.Witness;
 import io.neurocache.edge.model.config.FieldChanges;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
@@ -363,9 +364,11 @@ public record CacheRequest(
                         || Outlook.of(terms, head, stored.fields()).fits(fields));
     }
 
-    /** Returns whether this is a reader's request, and only others have confirmed a response. */
+    /** Returns whether only more distant visitors than this one have confirmed a response. */
     public boolean needsBetterProof(StoredHead stored) {
-        return stored.terms().isForeign() && Browsers.isReader(head.fields(), key, stored.fields());
+        return stored.terms().isForeign()
+                && Witness.of(head.fields(), key, stored.fields())
+                        .isCloserThan(Label.in(stored.fields()).witness());
     }
 
     /**

@@ -477,9 +477,9 @@ public enum Reason {
             "A page without a lifetime is shared only if all guests get the same bytes.",
             at(
                             SITE,
-                            "Compare the page's source in two different browsers. If only single"
-                                + " values differ, you can list the words before them in the site's"
-                                + " ignore-random setting.",
+                            "Compare the page's source and headers in two different browsers. If"
+                                + " only single values differ, you can list the words before them"
+                                + " in the site's ignore-random setting.",
                             "ignore-random+=$")
                     .risking(
                             "All guests would get the same value after these words, on every page"

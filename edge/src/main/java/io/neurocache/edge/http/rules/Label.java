@@ -109,17 +109,25 @@ public record Label(String value) {
         return parameter("proof");
     }
 
-    /**
-     * Adds that none of the site's {@linkplain Browsers#isReader readers} has confirmed the
-     * response.
-     */
-    public Label asForeign() {
-        return with("by", "others");
+    /** Adds who has confirmed the response, unless that is a reader. */
+    public Label confirmedBy(Witness witness) {
+        return witness == Witness.READER
+                ? this
+                : with("by", witness == Witness.RELATIVE ? "relatives" : "others");
     }
 
-    /** Returns whether the label is {@link #asForeign}. */
+    /** Returns who has confirmed a response that may be stored. */
+    public Witness witness() {
+        return switch (value.isEmpty() ? "" : parameter("by")) {
+            case "" -> Witness.READER;
+            case "relatives" -> Witness.RELATIVE;
+            default -> Witness.OTHER;
+        };
+    }
+
+    /** Returns whether only others than the site's readers have confirmed the response. */
     public boolean isForeign() {
-        return !value.isEmpty() && !parameter("by").isEmpty();
+        return witness() != Witness.READER;
     }
 
     /** Adds where the page's renders differ. */

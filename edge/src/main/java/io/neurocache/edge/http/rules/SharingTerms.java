@@ -9,7 +9,7 @@ import java.util.List;
  * @param storedFrom the least trusted sender whose response may be stored
  * @param includesSignedIn whether signed-in visitors may get the stored response
  * @param isForeign whether the response needs proof, and only others than the site's {@linkplain
- *     Browsers#isReader readers} have confirmed it
+ *     Witness#READER readers} have confirmed it
  */
 public record SharingTerms(Sender storedFrom, boolean includesSignedIn, boolean isForeign) {
     /** The terms of an upload, or of a stated lifetime under {@code sharing: as-stated}. */

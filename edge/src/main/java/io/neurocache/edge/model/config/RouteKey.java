@@ -246,8 +246,8 @@ public final class RouteKey<T> {
     ///
     /// A file's path starts with `/` or `./`. It has up to 16 MiB, with an entry such as
     /// `10.0.0.0/8` or `10.0.0.1-10.0.0.9` on each line, and comments after `#` or `;`. The node
-    /// reloads it when it changes, so replace it by renaming, because a half-written file is a
-    /// valid, shorter list.
+    /// reloads it when it changes, so replace it by renaming, because a half-written file can be a
+    /// valid list of other addresses.
     public static final RouteKey<List<Addresses>> ALLOW =
             of("allow", RouteKey::addresses).addingUp(Match.POSSIBLE);
 
@@ -447,9 +447,9 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /// `ignore-random` has the words that precede values which may [differ between two
-    /// renders](caching.md#pages) of a shared page, such as `data-request-id`. All guests then get
-    /// the same value, so never list a session. If you list a CSRF token, the forms that need it
-    /// fail for guests.
+    /// renders](caching.md#pages) of a shared page, such as `data-request-id`, or a header's name.
+    /// All guests then get the same value, so never list a session. If you list a CSRF token, the
+    /// forms that need it fail for guests.
     ///
     /// A value ends at the next space, quote or bracket, and may also differ where the page repeats
     /// it if it has at least eight characters. A value that the response sets in a cookie is never

@@ -94,6 +94,22 @@ class PageTextTest {
                     false | Text               | X-CSRF-Token: @
                     false | Text               | X-Basket: 7f3a9c1e5b2d@
                     false | Text               | X-Customer: @
+                    false | Text               | X-Ref: @
+                    false | Text               | X-Auth: guest:@
+                    false | Text               | Link: </cart?sid=@>; rel=next
+                    false | Text               | Refresh: 600; url=/p?sid=@
+                    false | Text               | X-Session-Time: @
+                    false | Text               | X-Cache-User: @
+                    true  | Text               | NeuroCache-Inspection: @
+                    true  | Text               | Cache-Status: @
+                    true  | Text               | X-Kong-Proxy-Latency: @
+                    true  | Text               | X-Server-Name: @
+                    true  | Text               | X-Runtime: @
+                    true  | Text               | X-Nextjs-Cache: @
+                    true  | Text               | X-RateLimit-Remaining: @
+                    true  | Text               | X-Backend: @
+                    true  | Text               | Keep-Alive: max=@
+                    true  | Text               | Content-Length: @
                     true  | Text               | X-Request-Id: 7f3a9c1e5b2d@
                     true  | Text               | X-Amz-Apigw-Id: 7f3a9c1e5b2d@
                     true  | Text               | Traceresponse: 7f3a9c1e5b2d@
@@ -113,6 +129,23 @@ class PageTextTest {
                                         headers.replace("@", value)))
                         .toList();
         assertThat(match(renders.getFirst(), renders.getLast())).isEqualTo(isHarmless);
+    }
+
+    @Test
+    void headersMayComeInAnyOrderAndCase() {
+        assertThat(match(text("Text", FIRST, "A: 1\nB: 2"), text("Text", FIRST, "b: 2\na: 1")))
+                .isTrue();
+    }
+
+    @Test
+    void aHeaderThatDiffersIsNamedAndCanBeAccepted() {
+        PageText one = text("Text", FIRST, "A: 1\nX-Worker: 17");
+        PageText other = text("Text", FIRST, "A: 1\nX-Worker: 4");
+        assertThat(Differences.between(one, other))
+                .isEqualTo(new Difference(List.of("x-worker"), /* canBeIgnored= */ true));
+
+        PageText with = text("Text", FIRST, "X-Worker: 17, busy", "X-Worker");
+        assertThat(match(with, text("Text", FIRST, "", "X-Worker"))).isTrue();
     }
 
     @ParameterizedTest
