@@ -51,7 +51,7 @@ def check_readme(logs, record):
             Path(node.home, "public/index.html").write_text(PAGE)
             record("a folder", lambda: serves_folder(node, quote(r"\| `(neurod \./public)` \|")))
         with Node(logs / "public.log") as node:
-            record("public site", lambda: starts(node, quote(r"^    (neurod .*--acme.*)"), PUBLIC_SITE))
+            record("public site", lambda: starts(node, quote(r"^    (neurod .*--acme \S+)"), PUBLIC_SITE))
             record("redirect to HTTPS", redirects)
             record("neuroctl explain", lambda: explains(node))
             record("purge with curl", lambda: purges(node))
