@@ -2,9 +2,6 @@ package io.neurocache.neurod.images;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import app.photofox.vipsffm.Vips;
-import io.neurocache.base.CFunction;
-import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.model.config.Units;
 import java.io.DataInputStream;
@@ -13,7 +10,6 @@ import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -85,10 +81,10 @@ final class ConverterProcess implements AutoCloseable {
     /** Returns the command that runs a class with the node's JVM, but without its options. */
     static List<String> command(Class<?> main, String argument) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        // A class from an AOT cache may not know its own jar, so the whole class path is passed on.
         String classPath =
-                Stream.of(main, ConverterProcess.class, CFunction.class, Vips.class)
-                        .map(ConverterProcess::location)
-                        .distinct()
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                        .map(entry -> Path.of(entry).toAbsolutePath().toString())
                         .collect(Collectors.joining(File.pathSeparator));
         return Stream.of(
                         List.of(java),
@@ -96,15 +92,6 @@ final class ConverterProcess implements AutoCloseable {
                         List.of("-cp", classPath, main.getName(), argument))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private static String location(Class<?> type) {
-        try {
-            return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI())
-                    .toString();
-        } catch (URISyntaxException e) {
-            throw new InvariantViolation("the class path has an invalid entry: " + e);
-        }
     }
 
     /**
